@@ -16,6 +16,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	var accepted []question.Choice
 	for {
 		made, err := makeWithoutBadFiles(ctx, o)
+		if err == nil {
+			err = keepRowsOfUnreadFiles(made.Plan)
+		}
 		err = markLoss(err)
 		q := question.Of(err)
 		if err == nil {

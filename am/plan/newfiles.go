@@ -44,7 +44,6 @@ func chooseNewFiles(ctx context.Context, o Options, made *Result) (err error) {
 	if missing != nil && files.IsFirst { // the path may be mistyped
 		return missing
 	}
-	files.JoinsByName = o.joinsFiles
 	made.Plan.NewFiles = files
 	o.inbox.noteListing(listed, files)
 	found := plugins.Finding{Severity: plugins.Note, Key: "newFiles", Text: fmt.Sprintf("%s, and %d loaded before", phrase.Plural(files.New, "new file"), files.Loaded)}

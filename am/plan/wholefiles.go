@@ -82,6 +82,7 @@ func chooseGoodFiles(ctx context.Context, o Options, made *Result) (err error) {
 		}
 		in.chosen, in.findings = made.Plan.NewFiles, made.Findings
 	}
+	in.chosen.JoinsByName = o.joinsFiles
 	made.Findings = slices.Clone(in.findings)
 	made.Plan.NewFiles, err = in.newFiles()
 	return err
@@ -160,6 +161,27 @@ func makeWithoutBadFiles(ctx context.Context, o Options) (*Result, error) {
 		return nil, failure
 	}
 	return makeOrConvert(ctx, o)
+}
+
+// keepRowsOfUnreadFiles limits NewFiles.Replaced to the files of the splits. So a changed file that is bad keeps its old rows.
+func keepRowsOfUnreadFiles(plan *job.Plan) error {
+	if plan.NewFiles == nil || len(plan.NewFiles.Replaced) == 0 {
+		return nil
+	}
+	replaced := map[string]job.FileRows{}
+	for _, split := range plan.Splits {
+		pieces, err := filesource.ParseFiles(split.Data)
+		if err != nil {
+			return err
+		}
+		for _, piece := range pieces {
+			if old, isReplaced := plan.NewFiles.Replaced[piece.Path()]; isReplaced {
+				replaced[piece.Path()] = old
+			}
+		}
+	}
+	plan.NewFiles.Replaced = replaced
+	return nil
 }
 
 // badFileSearch finds the files that cannot be planned even alone, by bisection.

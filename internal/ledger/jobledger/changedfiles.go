@@ -211,21 +211,16 @@ func (c *fileChoice) markShared(ctx context.Context, f ledger.File) error {
 	return cmp.Or(err, c.list.SetRecord(ctx, ledger.FileRecord{File: f, Content: c.inbox.contents[f], IsShared: hasOldRows}))
 }
 
-// RemoveReplacedRows removes the old rows of the changed files that the run reads. It precedes the first new row, and may be
-// repeated. The files count as changed until the commit, so no failure lets a later run forget their rows.
+// RemoveReplacedRows removes the old rows of the changed files, unless the run stages its rows and leaves that to its commit.
+// It precedes the first new row, and may be repeated. The files count as changed until the commit, so no failure lets a later
+// run forget their rows.
 func (t *Target) RemoveReplacedRows(ctx context.Context) error {
-	if t.Plan.NewFiles == nil || len(t.Plan.NewFiles.Replaced) == 0 {
+	if t.Plan.NewFiles == nil || len(t.Plan.NewFiles.Replaced) == 0 || t.Plan.FileStaging != "" {
 		return nil
 	}
-	files, err := t.plannedFiles(ctx)
-	if err != nil {
-		return err
-	}
 	var all []ledger.FileRows
-	for _, f := range slices.Compact(files) {
-		if old, isReplaced := t.Plan.NewFiles.Replaced[f.Path]; isReplaced {
-			all = append(all, ledger.FileRows(old))
-		}
+	for _, old := range t.Plan.NewFiles.Replaced {
+		all = append(all, ledger.FileRows(old))
 	}
 	return t.withWriter(t.Run, nil, func(writer *abilities.Writer) error {
 		rows, err := writer.RowRemover.RemoveFileRows(ctx, all)

@@ -1,6 +1,11 @@
 package job
 
-import "github.com/weft-hadoop/weft/plugins"
+import (
+	"maps"
+	"slices"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
 
 // FileStaging says how the rows of files wait for the commit to a table. It is empty if they do not wait.
 type FileStaging string
@@ -14,7 +19,23 @@ const (
 )
 
 // FileStagingWriter is a writer that can obey Plan.FileStaging.
-type FileStagingWriter interface{ StageFiles(triesRows bool) }
+type FileStagingWriter interface {
+	StageFiles(triesRows bool)
+	// ReplaceFileRows lets the commit delete the rows that have a path in a column, together with adding the staged ones.
+	ReplaceFileRows(column, path string)
+}
+
+// applyFileStaging is for a plan with FileStaging.
+func (p *Plan) applyFileStaging(writer FileStagingWriter) {
+	writer.StageFiles(p.FileStaging == StageTriedRows)
+	if p.NewFiles == nil {
+		return
+	}
+	for _, path := range slices.Sorted(maps.Keys(p.NewFiles.Replaced)) {
+		old := p.NewFiles.Replaced[path]
+		writer.ReplaceFileRows(old.Column, old.Path)
+	}
+}
 
 // BadFile is a new file that a run leaves out, so that the others can arrive.
 type BadFile struct {

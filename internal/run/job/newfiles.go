@@ -120,7 +120,7 @@ type NewFiles struct {
 	JoinsByName bool `json:"joins_by_name,omitempty"`
 	// Contents has the content of each new file, by a digest of its path, size and time.
 	Contents map[string]filecontent.Content `json:"contents,omitempty"`
-	// Replaced has the rows that the run removes first, by the path of their changed file. Seen counts here too.
+	// Replaced has the rows that the run removes, by the path of their changed file. Seen counts here too.
 	Replaced map[string]FileRows `json:"replaced,omitempty"`
 	// IsNew takes the path of a file. It is nil in a stored plan, whose splits have the files.
 	IsNew func(path string) bool `json:"-"`

@@ -112,7 +112,7 @@ func (s *Spec) NewWriter(registry *plugins.Registry, run string, plan *Plan, log
 	}
 	if err == nil && plan != nil && plan.FileStaging != "" {
 		stager, _ := plugins.As[FileStagingWriter](writer) // only such a writer gets that plan
-		stager.StageFiles(plan.FileStaging == StageTriedRows)
+		plan.applyFileStaging(stager)
 	}
 	return writer, err
 }

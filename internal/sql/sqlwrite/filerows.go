@@ -30,28 +30,41 @@ func (w *Writer) RemoveFileRows(ctx context.Context, files []ledger.FileRows) (r
 	if err != nil {
 		return 0, err
 	}
-	err = sqldb.WithTransaction(ctx, s, func() error {
-		for _, file := range files {
-			condition, err := w.fileCondition(ctx, s, file)
-			if err != nil {
-				return err
-			}
-			err = sqldb.OnAllRows(s, func() error {
-				deleted, err := s.Exec(ctx, "DELETE FROM "+w.Quoted(w.Target)+" WHERE "+condition)
-				rows += deleted
-				return err
-			})
-			if err != nil {
-				return err
-			}
-		}
-		return nil
+	err = sqldb.OnAllRows(s, func() error {
+		return sqldb.WithTransaction(ctx, s, func() (err error) {
+			rows, err = w.deleteFileRows(ctx, s, files)
+			return err
+		})
 	})
 	return rows, err
 }
 
+// ReplaceFileRows implements job.FileStagingWriter. It follows StageFiles.
+func (w *Writer) ReplaceFileRows(column, path string) {
+	w.replacedFiles = append(w.replacedFiles, ledger.FileRows{Column: column, Path: path})
+}
+
+// deleteFileRows deletes the rows of some files within the transaction of its caller.
+func (w *Writer) deleteFileRows(ctx context.Context, s sqldb.Session, files []ledger.FileRows) (rows int64, _ error) {
+	for _, file := range files {
+		condition, err := w.fileCondition(ctx, s, file)
+		if err != nil {
+			return 0, err
+		}
+		deleted, err := s.Exec(ctx, "DELETE FROM "+w.Quoted(w.Target)+" WHERE "+condition)
+		if err != nil {
+			return 0, err
+		}
+		rows += deleted
+	}
+	return rows, nil
+}
+
 // fileCondition selects the rows of a file. It fails if their DELETE could change other rows.
 func (w *Writer) fileCondition(ctx context.Context, s sqldb.Session, file ledger.FileRows) (string, error) {
+	if w.Config.SkipExisting {
+		return "", ledger.NoProof("the job skips existing rows, so other files may have had the same ones")
+	}
 	t, err := s.DescribeTable(ctx, w.Target)
 	if plugins.ReasonOf(err) == plugins.ReasonNotFound {
 		return "", ledger.NoProof("the table is missing")

@@ -164,6 +164,9 @@ func (w *Writer) publishFiles(ctx context.Context, s sqldb.Session) error {
 		if err != nil || row.RunRecord().Origin.Applied {
 			return err
 		}
+		if _, err := w.deleteFileRows(ctx, s, w.replacedFiles); err != nil {
+			return err
+		}
 		isRenamed, err := w.renameStaging(ctx, s)
 		if err == nil && !isRenamed {
 			err = w.moveStagedRows(ctx, s)

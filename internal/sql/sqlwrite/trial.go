@@ -49,6 +49,9 @@ func (w *Writer) tryRows(ctx context.Context, b *plugins.Batch, rows []int32) ([
 	}
 	t.load.UnitRows = 1 // the Sender must not begin another transaction
 	err := sqldb.TryAndUndo(ctx, t.load.Session, func() error {
+		if _, err := w.deleteFileRows(ctx, t.load.Session, w.replacedFiles); err != nil { // their keys are free at the commit
+			return err
+		}
 		if err := t.sender.Send(ctx, b, rows); err != nil || t.load.buffering == nil {
 			return err
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
@@ -37,6 +38,8 @@ type Writer struct {
 	// triesRows says that each attempt has a trial.
 	triesRows bool
 	trial     *trial
+	// replacedFiles are the rows of the target that give way to the staged ones.
+	replacedFiles []ledger.FileRows
 	// isUnchecked says that weft has turned off the foreign keys of the session.
 	isUnchecked bool
 }

@@ -113,6 +113,45 @@ func TestChangedFileReplacesItsRows(t *testing.T) {
 	n.Expect(allIDs, "3", "5", "6")
 }
 
+func TestChangedFileThatIsBadKeepsItsOldRows(t *testing.T) {
+	n := newNights(t)
+	n.Exec("CREATE TABLE t (id int PRIMARY KEY, file text)")
+	n.put("in/a.csv", "id\n1\n2\n")
+	n.put("in/b.csv", "id\n3\n")
+	n.loadsInbox(0, "2 new", fileColumn)
+	n.put("in/a.csv", "id\n1\n4,4\n")
+	n.loadsInbox(3, "a.csv, line 3", fileColumn, replaceLoaded)
+	n.Expect(allIDs, "1", "2", "3")
+	n.put("in/c.csv", "id\n5\n")
+	n.loadsInbox(3, "left out 1 bad file", fileColumn, replaceLoaded)
+	n.Expect(allIDs, "1", "2", "3", "5")
+
+	n.put("in/a.csv", "id\n1\n3\n") // only the table refuses the key of another file
+	n.put("in/c.csv", "id\n5\n6\n")
+	n.loadsInbox(3, "a.csv, line 3", fileColumn, replaceLoaded)
+	n.Expect(allIDs, "1", "2", "3", "5", "6")
+	n.put("in/a.csv", "id\n1\n4\n")
+	n.loadsInbox(0, "1 new, 2 loaded", fileColumn, replaceLoaded)
+	n.Expect(allIDs, "1", "3", "4", "5", "6")
+}
+
+func TestBadFileCountsAsLoadedUnderNoName(t *testing.T) {
+	n := newNights(t)
+	const bad = "id\n1\n2,2\n"
+	n.put("in/a.csv", bad)
+	n.putPacked("in/a.csv.gz", bad)
+	n.put("in/b.csv", "id\n3\n")
+	n.loadsInbox(3, "a.csv, line 3")
+	n.must(os.Remove(n.path("in/a.csv")))
+	n.loadsInbox(3, "a.csv.gz, line 3")
+	n.must(os.Rename(n.path("in/a.csv.gz"), n.path("in/c.csv.gz")))
+	n.loadsInbox(3, "c.csv.gz, line 3")
+	n.Expect(allIDs, "3")
+	n.putPacked("in/c.csv.gz", "id\n1\n2\n")
+	n.loadsInbox(0, "1 new, 1 loaded")
+	n.Expect(allIDs, "1", "2", "3")
+}
+
 func TestRowsWithoutTheNameOfTheirFileAreNotReplaced(t *testing.T) {
 	n := newNights(t)
 	n.Exec("CREATE TABLE t (id int, file text)")
