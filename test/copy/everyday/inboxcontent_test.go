@@ -119,7 +119,7 @@ func TestChangedFileThatIsBadKeepsItsOldRows(t *testing.T) {
 	n.put("in/a.csv", "id\n1\n2\n")
 	n.put("in/b.csv", "id\n3\n")
 	n.loadsInbox(0, "2 new", fileColumn)
-	n.put("in/a.csv", "id\n1\n4,4\n")
+	n.put("in/a.csv", "id\n1\nfour\n")
 	n.loadsInbox(3, "a.csv, line 3", fileColumn, replaceLoaded)
 	n.Expect(allIDs, "1", "2", "3")
 	n.put("in/c.csv", "id\n5\n")
@@ -137,7 +137,8 @@ func TestChangedFileThatIsBadKeepsItsOldRows(t *testing.T) {
 
 func TestBadFileCountsAsLoadedUnderNoName(t *testing.T) {
 	n := newNights(t)
-	const bad = "id\n1\n2,2\n"
+	n.Exec("CREATE TABLE t (id int)")
+	const bad = "id\n1\ntwo\n"
 	n.put("in/a.csv", bad)
 	n.putPacked("in/a.csv.gz", bad)
 	n.put("in/b.csv", "id\n3\n")
@@ -229,7 +230,7 @@ func TestFilesWithAndWithoutAColumnOfTheTableComeInOneNight(t *testing.T) {
 	n.put("in/d.csv", "id,v\n4,40\n")
 	n.loadsInbox(0, "2 new")
 	n.put("in/e.csv", "id,v\n5,50\n")
-	n.put("in/f.csv", "id,w\n6,60\n")
+	n.put("in/f.csv", "id,v,w\n6,60,600\n")
 	n.loadsInbox(2, "add --merge")
 	n.Expect("SELECT id + coalesce(v, 0) FROM t ORDER BY id", "1", "22", "3", "44")
 }
