@@ -107,7 +107,6 @@ func countInTarget(ctx context.Context, o Options, plan *job.Plan, column int, c
 	if err != nil {
 		return err
 	}
-	table.KeepsPart = true
 	reader, err := table.Open(ctx, []int{column})
 	if err != nil {
 		return err

@@ -22,8 +22,6 @@ type Table struct {
 	NewWriter func() (plugins.Writer, error)
 	// Version is nil unless the rows are those of a version of a plugins.Renewer.
 	Version *string
-	// KeepsPart leaves out the other partitions of an SQL table.
-	KeepsPart bool
 }
 
 // Reader delivers some columns of a Table, in the types that the target has. Convert gives them those of Setup.Columns.
@@ -164,7 +162,7 @@ func (r *Reader) narrow(ctx context.Context, search rowsync.Search, filter plugi
 	if r.inner, err = r.newInner(filter); err != nil {
 		return err
 	}
-	search.KeepsPart = r.table.KeepsPart
+	search.KeepsPart = true // the other partitions may have the same keys
 	for _, c := range r.stored {
 		search.Columns = append(search.Columns, c.Name)
 	}
