@@ -1,12 +1,15 @@
 package am
 
 import (
+	"cmp"
 	"context"
+	"log/slog"
 	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )
@@ -62,11 +65,29 @@ func (m *Master) findLacks(ctx context.Context, copies func() []catalogues.Copy)
 			return !c.isDone || !m.feed.IsSync()
 		})
 	default:
-		m.lacks = m.compareCatalogs(ctx, copies()).Lacks
-		if err := m.o.Root.MarkKnownLacks(ctx, job.WithRoute(m.o.Spec.Name, m.o.Spec.Route), m.lacks); err != nil {
+		all := copies()
+		m.lacks = m.compareCatalogs(ctx, all).Lacks
+		if err := m.markKnownLacks(ctx, all); err != nil {
 			m.o.Log.Debug("remember what the target lacks", "err", err)
 		}
 	}
+}
+
+// markKnownLacks marks what an earlier run has reported. A new state folder learns that from the ledger of the first table.
+func (m *Master) markKnownLacks(ctx context.Context, copies []catalogues.Copy) error {
+	hadList, err := m.o.Root.MarkKnownLacks(ctx, job.WithRoute(m.o.Spec.Name, m.o.Spec.Route), m.lacks)
+	if err != nil || len(copies) == 0 || !slices.ContainsFunc(m.lacks, func(l job.Lack) bool { return !l.IsKnown }) {
+		return err
+	}
+	first := slices.MinFunc(copies, func(a, b catalogues.Copy) int { return cmp.Compare(a.Spec.TableName(), b.Spec.TableName()) }).Spec
+	o := jobledger.Options{Spec: first, Registry: m.o.Registry, Run: m.o.Run, Root: m.o.Root.Of(first), Log: slog.New(slog.DiscardHandler)}
+	return jobledger.With(ctx, o, func(t *jobledger.Target) error {
+		areKnown, err := t.RememberLacks(ctx, m.lacks)
+		for i := range m.lacks {
+			m.lacks[i].IsKnown = m.lacks[i].IsKnown || areKnown && !hadList
+		}
+		return err
+	})
 }
 
 // mayHaveChangedTables reports whether the run may have created or altered a table. It follows the runs of all tables.

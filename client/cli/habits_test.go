@@ -111,6 +111,9 @@ func TestWhatTheTargetLacksIsShownOnce(t *testing.T) {
 	s.weft("sync", "shop", "dwh").want(t, 0, "as before: indexes").times(t, 0, "warning").times(t, 0, "WARN")
 	s.exec("CREATE INDEX by_total ON orders (total)")
 	s.weft("sync", "shop", "dwh").want(t, 0, "the target lacks indexes")
+	s.weft("sync", "shop", "dwh", "--state-dir", t.TempDir()).want(t, 0, "as before: indexes").times(t, 0, "warning")
+	s.exec("CREATE INDEX by_both ON orders (note, total)")
+	s.weft("sync", "shop", "dwh", "--state-dir", t.TempDir()).want(t, 0, "the target lacks indexes")
 }
 
 // sighting calls a function when a text is written.

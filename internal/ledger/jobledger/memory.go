@@ -1,12 +1,15 @@
 package jobledger
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"path"
+	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
@@ -81,4 +84,29 @@ func (t *Target) RememberTables(h *ledger.Head, names []string) {
 		data = []byte("[]")
 	}
 	h.Remember(ledger.Memory{Job: t.tablesKey(), Data: data})
+}
+
+// RememberLacks stores a digest of what the target lacks, and reports whether the job had stored the same one. It creates no ledger.
+func (t *Target) RememberLacks(ctx context.Context, list []job.Lack) (areKnown bool, _ error) {
+	var texts []string
+	for _, l := range list {
+		texts = append(texts, l.Kind)
+		if l.Kind != job.LackSchemas { // other applications add theirs at any time
+			texts = append(append(texts, strconv.Itoa(l.Count)), l.Names...)
+		}
+	}
+	memory := ledger.Memory{Job: ledger.Digest("lacks", t.Spec.SeriesName()), Data: json.RawMessage(strconv.Quote(ledger.Digest(texts...)))}
+	err := ledger.UntilStored(func() error {
+		head, err := t.Read(ctx)
+		if err != nil || !t.IsInTarget || head.Number == 0 {
+			return err
+		}
+		areKnown = bytes.Equal(head.Recall(memory.Job), memory.Data)
+		if areKnown {
+			return nil
+		}
+		head.Remember(memory)
+		return t.Ledger().Write(ctx, head)
+	})
+	return areKnown, err
 }

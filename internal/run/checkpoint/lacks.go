@@ -15,10 +15,11 @@ type reportedLacks struct {
 
 // MarkKnownLacks sets IsKnown where a list has nothing that the job's last one had not. It keeps the list for the next run.
 // A further schema is no news: the user knows that the job leaves schemas out, and other applications add theirs at any time.
-func (r Root) MarkKnownLacks(ctx context.Context, name string, list []job.Lack) error {
+func (r Root) MarkKnownLacks(ctx context.Context, name string, list []job.Lack) (hadList bool, _ error) {
 	f, file := r.entryOf(missingObjectStore, name)
 	before, err := get[reportedLacks](ctx, f, file)
-	if err != nil { // a damaged file is replaced
+	hadList = err == nil
+	if !hadList { // a damaged file is replaced
 		before = new(reportedLacks)
 	}
 	isChanged := len(list) != len(before.Lacks)
@@ -34,10 +35,10 @@ func (r Root) MarkKnownLacks(ctx context.Context, name string, list []job.Lack) 
 		isChanged = isChanged || hasGrown || l.Count != old.Count
 	}
 	if !isChanged {
-		return nil
+		return hadList, nil
 	}
 	if err := fsys.MkdirAll(ctx, f.FS, f.Dir, dirPerm); err != nil {
-		return err
+		return hadList, err
 	}
-	return f.put(ctx, file, &reportedLacks{list})
+	return hadList, f.put(ctx, file, &reportedLacks{list})
 }
