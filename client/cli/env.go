@@ -18,6 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/secretmask"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -35,7 +36,9 @@ type env struct {
 	ended *job.Result
 	// rowsHint, if set, says in the options of the command what to do about a target that has rows.
 	rowsHint string
-	pipes    pipes
+	// stateFlag is --state-dir with its value, if the command has that flag.
+	stateFlag string
+	pipes     pipes
 	// lacksChanged writes the file of --missing-sql; nil without that flag.
 	lacksChanged func()
 
@@ -93,7 +96,7 @@ func (e *env) reportError(err error) int {
 	}
 	report := errcode.ReportOf(err)
 	if isPublic { // the client has spelled it
-		report.Hint, report.Advice = public.Hint, public.Advice
+		report.Hint, report.Advice = e.withStateFlag(public.Hint, public.Advice)
 	}
 	_ = report.Text(e.mask.Writer(e.stderr), e.verbose) // there is no other place to report it
 	switch e.output {
@@ -158,7 +161,11 @@ func (e *env) prepare(cmd *cobra.Command, _ []string) (err error) {
 	if e.onLog != nil {
 		e.onLog(e.newLog(slog.LevelInfo))
 	}
-	e.client, err = client.New(e.clientOptions(cmd))
+	options := e.clientOptions(cmd)
+	if options.StateDir != "" {
+		e.stateFlag = "--state-dir " + remedy.ShellWord(options.StateDir)
+	}
+	e.client, err = client.New(options)
 	return err
 }
 

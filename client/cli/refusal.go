@@ -26,7 +26,10 @@ func (e *env) reportRefusal(err error) (exit int, ok bool) {
 		exit, first = errcode.ExitUsage, job.Warning{Code: mistakes.First().Code, Message: mistakes.Error(), Hint: mistakes.First().Hint}
 		object = map[string]any{"diagnostics": mistakes.List, "exit_code": exit, "what": mistakes.What}
 	} else if checks, ok := errors.AsType[*backend.ChecksError](err); ok {
-		for _, l := range checks.Results {
+		checks.First.Hint, checks.First.Advice = e.withStateFlag(checks.First.Hint, checks.First.Advice)
+		for i, l := range checks.Results {
+			l.Hint, l.Advice = e.withStateFlag(l.Hint, l.Advice)
+			checks.Results[i] = l
 			if l.Severity == plugins.Fail {
 				e.say(checkResult(l).problem())
 			}

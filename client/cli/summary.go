@@ -33,6 +33,10 @@ func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) er
 	r.NoteRetry()
 	e.ended = r
 	e.useRowsHint(r)
+	r.Hint, r.Advice = e.withStateFlag(r.Hint, r.Advice)
+	for i, table := range r.Tables {
+		r.Tables[i].Hint, r.Tables[i].Advice = e.withStateFlag(table.Hint, table.Advice)
+	}
 	e.warn(r.Warnings...)
 	r.Warnings = e.warnings.List()
 	printErr := e.printResult(r) // print the cause even if this fails
@@ -117,7 +121,7 @@ func (e *env) reportUnprinted(r *job.Result, err error) error {
 	report := errcode.ReportOf(err)
 	if r.ExitCode == errcode.ExitOK {
 		problem := errcode.New(report.Code, "", err)
-		problem.Hint = "the run has succeeded: do not repeat it; weft resume " + r.RunID + " prints its result again"
+		problem.Hint = "the run has succeeded: do not repeat it; weft resume " + e.runArguments(r.RunID) + " prints its result again"
 		return problem
 	}
 	if err := report.Text(e.mask.Writer(e.stderr), e.verbose); err != nil {

@@ -52,6 +52,7 @@ func (e *env) newLog(level slog.Level) *slog.Logger {
 // warn prints the warnings that are new, and keeps them for the result.
 func (e *env) warn(list ...job.Warning) {
 	for _, w := range list {
+		w.Hint, w.Advice = e.withStateFlag(w.Hint, w.Advice)
 		if e.keepWarning(w) {
 			e.say(lineOf(plugins.Warn, w).String())
 		}

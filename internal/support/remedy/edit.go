@@ -63,6 +63,18 @@ func ForJob(a plugins.Advice, arguments string) plugins.Advice {
 	})
 }
 
+// WithRunFlag returns a hint whose commands for a run end with a flag. It follows Spell, which would remove the flag.
+func WithRunFlag(a plugins.Advice, flag string) plugins.Advice {
+	parts := a.Parts()
+	for i, p := range parts {
+		r := Remedy(p.Remedy)
+		if r.Run != "" || r.Is(Accept) && r.Value != "" {
+			parts[i].Text += " " + flag
+		}
+	}
+	return plugins.NewAdvice(parts...)
+}
+
 // Map passes each text and each value of a hint through a function, such as one that hides secrets. If that function
 // treats the whole hint differently, the result has only words.
 func Map(a plugins.Advice, change func(string) string) plugins.Advice {
