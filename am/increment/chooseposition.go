@@ -43,12 +43,16 @@ func (s *search) findByStream(ctx context.Context, all []progress) error {
 	// A job that continues a position is not stopped by runs that the user has set apart.
 	continues := func(p progress) bool { return p.last && p.includes() && p.Location != "" }
 	if slices.ContainsFunc(all, continues) {
-		all = slices.DeleteFunc(all, func(p progress) bool { return p.doubtful || p.isNamed() && !p.includes() })
+		continued := slices.DeleteFunc(slices.Clone(all), func(p progress) bool { return !continues(p) })
+		all = slices.DeleteFunc(all, func(p progress) bool {
+			isStandIn := slices.ContainsFunc(continued, func(own progress) bool { return hasTakenTurns(own.position.Stream, p.position.Stream) })
+			return p.doubtful && !(p.last && isStandIn) || p.isNamed() && !p.includes()
+		})
 	}
 	// A named position may have begun at another startLocation, so it does not advance the job's own.
 	if slices.ContainsFunc(all, func(p progress) bool { return continues(p) && !p.isNamed() }) {
 		for i, p := range all {
-			all[i].doubtful = p.isNamed()
+			all[i].doubtful = p.doubtful || p.isNamed()
 		}
 	}
 	s.Stream.ID = s.unusedID(s.Stream.ID)

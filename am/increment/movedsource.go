@@ -39,6 +39,17 @@ func (s *search) keepFirstServers(was *job.Stream) {
 	}
 }
 
+// takesOverFrom reports whether a position that an operator sets continues the same job from another server, as after a
+// failover. Both positions then share their first servers, so that the way back is a question too.
+func (s *search) takesOverFrom(ctx context.Context, p checkpoint.Position, location string) bool {
+	return location != "" && p.Location == location && sameTargetServer(ctx, p.Stream.Target, s.Stream.Target) && !s.hasServersOf(ctx, p.Stream)
+}
+
+// hasTakenTurns reports whether two positions at different servers have one origin; see takesOverFrom.
+func hasTakenTurns(a, b *job.Stream) bool {
+	return !hasSameAddresses(a.Source.Servers, b.Source.Servers) && hasSameAddresses(a.FirstAddresses(), b.FirstAddresses())
+}
+
 func (l *ledgerPositions) nameOfAddresses() string { return "addresses-" + l.digestWith(nil) }
 
 // noteAddress adds the source of the run to the list. It may return ledger.ErrChanged.

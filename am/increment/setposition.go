@@ -91,6 +91,9 @@ func (s *search) overrule(ctx context.Context, location string) error {
 		if !s.isOwn(step.position.Stream) {
 			note(step.position.Stream.Key(), step.position)
 		}
+		if s.takesOverFrom(ctx, step.position, location) {
+			s.keepFirstServers(step.position.Stream)
+		}
 	}
 	for _, t := range twins {
 		note(t.key(), t.Position)

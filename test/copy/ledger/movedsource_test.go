@@ -43,6 +43,32 @@ func TestIncrementStopsAtAnotherServer(t *testing.T) {
 	target.Expect(allIDs, "1")
 }
 
+func TestIncrementAsksAgainOnItsWayBackFromAnotherServer(t *testing.T) {
+	u, target := dbrig.NewUser(t, nil), dbrig.NewSQLite(t)
+	source := dbrig.NewMariaDB(t).Exec("CREATE TABLE t (id int PRIMARY KEY)")
+	clone := dbrig.NewLoggedMariaDB(t)
+	clone.Name = source.Name
+	clone.Exec("CREATE DATABASE IF NOT EXISTS "+clone.Name, "CREATE TABLE "+clone.Name+".t (id int PRIMARY KEY)")
+	state := t.TempDir()
+	for i, night := range []struct {
+		from  *dbrig.Database
+		state string
+		asks  bool
+	}{{source, state, false}, {clone, state, true}, {clone, t.TempDir(), false}, {source, t.TempDir(), true}, {source, state, false}, {clone, state, true}} {
+		insert := fmt.Sprintf("INSERT INTO %s.t VALUES (%d)", source.Name, i+1)
+		source.Exec(insert)
+		clone.Exec(insert)
+		folder, run := "--state-dir="+night.state, fmt.Sprint("night", i)
+		load := []string{"copy", night.from.URL() + "/t", target.URL() + "/t", "--incremental=id", "--append", "--name=orders", folder}
+		if night.asks {
+			u.Says(2, "weft accept "+run+" --state-dir "+night.state+" lets you", append(load, "--run-id="+run)...)
+			u.Says(0, "", "accept", run, folder, "continue")
+		}
+		u.Says(0, " 1 read", load...)
+	}
+	target.Expect(allIDs, "1", "2", "3", "4", "5", "6")
+}
+
 func TestIncrementMovesBetweenThreeAddresses(t *testing.T) {
 	for _, side := range []string{"source", "target"} {
 		t.Run(side, func(t *testing.T) {
