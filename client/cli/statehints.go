@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"strings"
+
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -20,5 +22,11 @@ func (e *env) withStateFlag(hint string, advice plugins.Advice) (string, plugins
 	if e.stateFlag == "" || advice.String() != hint {
 		return hint, advice
 	}
-	return remedy.WithRunFlag(advice, e.stateFlag).Fields()
+	parts := remedy.WithRunFlag(advice, e.stateFlag).Parts()
+	for i, p := range parts {
+		if strings.HasPrefix(p.Remedy.Value, "weft dirty ") {
+			parts[i].Text += " " + e.stateFlag
+		}
+	}
+	return plugins.NewAdvice(parts...).Fields()
 }
