@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -151,7 +152,8 @@ func TestInboxContinuesRelease080(t *testing.T) {
 			r.put("3.csv", "id,day\n3,01/04/2020\n")
 			r.says(0, "1 new, 2 loaded", inbox.load)
 
-			r.putIDs("1.csv", 1, 1) // that run has read the old files once
+			touched := time.Date(2020, 1, 2, 0, 0, 0, 0, time.UTC) // that run has read the old files once
+			dbrig.Must(0, os.Chtimes(r.Dir+"/in/1.csv", touched, touched))(t)
 			r.says(0, "1.csv has the same content", inbox.load)
 			r.putIDs("1.csv", 10, 10)
 			r.says(1, "in/1.csv", inbox.load)
