@@ -13,10 +13,10 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/filecontent"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
-	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -112,7 +112,8 @@ func (c *fileChoice) refuseDoubts(ctx context.Context, rows int64, noProof ledge
 		}
 		return job.NeedsPerson.Mark(fault.Fatal(plugins.ReasonChanged, hint, "a file %s: %s", what, namesOf(c.doubtful())))
 	}
-	how := remedy.Hint("%s deletes the %s of the old content, and loads the new one", replaceFiles, phrase.Plural(int(rows), "row"))
+	how := remedy.Hint("%s deletes the %s of the old content, and loads the new one", replaceFiles,
+		pick.If(rows == 1, "row", fmt.Sprint(rows, " rows")))
 	switch {
 	case c.isUpsert():
 		how = remedy.Hint("Otherwise add %s once. The file then overwrites the rows of its keys, also those of later files", reloadFiles)
