@@ -31,7 +31,7 @@ func TestAcceptRemovesTheRowsOfAnUnfinishedRun(t *testing.T) {
 			n, load := newSmallShift(t, test.flags...)
 			n.keepsState = true
 			n.failsAtRow("3", load)
-			n.run(load...).want(t, test.code, "weft accept night-2 remove deletes exactly the 2 rows of run night-1")
+			n.run(load...).want(t, test.code, "weft accept night-2 --state-dir ", " remove deletes exactly the 2 rows of run night-1")
 			n.accept("remove").want(t, 0, "loses the 2 rows")
 			n.hasRows(n.target+"/t", 0)
 			n.run(load...).want(t, 0)
@@ -103,7 +103,7 @@ func TestAcceptRemovesTheRowsOfARunWhoseSourceHasLostAColumn(t *testing.T) {
 	n.exec(n.target, "ALTER TABLE t ADD COLUMN b text")
 	n.failsAtRow("3", load)
 	n.exec(n.source, "ALTER TABLE t DROP COLUMN b")
-	n.weft("resume", n.lastRun(), "--error-limit", "1").want(t, 1, "weft accept night-1 remove deletes exactly the 2 rows")
+	n.weft("resume", n.lastRun(), "--error-limit", "1").want(t, 1, "weft accept night-1 --state-dir ", " remove deletes exactly the 2 rows")
 	n.accept("remove").want(t, 0)
 	n.run(load...).want(t, 0)
 	n.hasRows(n.target+"/t", 3)

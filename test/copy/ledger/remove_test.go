@@ -19,7 +19,7 @@ type afterKill struct {
 	left []string
 }
 
-const offersRemoval = "weft accept again remove deletes exactly"
+const offersRemoval = " remove deletes exactly"
 
 func (s *shop) askAfterKill(words string) afterKill {
 	state := "--state-dir=" + s.T.TempDir()
