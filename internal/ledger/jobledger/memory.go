@@ -86,7 +86,7 @@ func (t *Target) RememberTables(h *ledger.Head, names []string) {
 	h.Remember(ledger.Memory{Job: t.tablesKey(), Data: data})
 }
 
-// RememberLacks stores a digest of what the target lacks, and reports whether the job had stored the same one. It creates no ledger.
+// RememberLacks stores a digest of what the target lacks, and reports whether the job had stored the same one.
 func (t *Target) RememberLacks(ctx context.Context, list []job.Lack) (areKnown bool, _ error) {
 	var texts []string
 	for _, l := range list {
@@ -98,7 +98,7 @@ func (t *Target) RememberLacks(ctx context.Context, list []job.Lack) (areKnown b
 	memory := ledger.Memory{Job: ledger.Digest("lacks", t.Spec.SeriesName()), Data: json.RawMessage(strconv.Quote(ledger.Digest(texts...)))}
 	err := ledger.UntilStored(func() error {
 		head, err := t.Read(ctx)
-		if err != nil || !t.IsInTarget || head.Number == 0 {
+		if err != nil || !t.IsInTarget {
 			return err
 		}
 		areKnown = bytes.Equal(head.Recall(memory.Job), memory.Data)
