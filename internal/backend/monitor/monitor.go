@@ -139,7 +139,7 @@ func (m *Monitor) Planned(spec *job.Spec, plan *job.Plan) {
 		m.events.start(table, spec, plan)
 	}
 	if len(m.o.Settings.Notices) > 0 {
-		m.noteColumns(table, plan)
+		m.noteColumns(table, spec.Reader, plan)
 	}
 }
 

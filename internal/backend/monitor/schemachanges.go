@@ -3,22 +3,24 @@ package monitor
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // noteColumns keeps the source's columns of a table that was planned.
-func (m *Monitor) noteColumns(table string, plan *job.Plan) {
+func (m *Monitor) noteColumns(table string, reader job.Side, plan *job.Plan) {
 	columns := plan.Source
 	if columns == nil {
 		columns = plan.Columns
 	}
 	types := map[string]string{}
 	for _, c := range columns {
-		if c.Constant == nil && !strings.ContainsAny(c.Name, "'(") { // an expression may have values
+		if c.Constant == nil && !isNamedAfterValue(c.Name, string(reader.Config)) {
 			types[validText(c.Name)] = typeOf(c)
 		}
 	}
@@ -28,6 +30,27 @@ func (m *Monitor) noteColumns(table string, plan *job.Plan) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.columns[validText(table)] = types
+}
+
+// numberInName matches a name that begins with a number, or has a date.
+var numberInName = lazyregexp.New(`^-?\d|(19|20)\d\d[-_/]?\d\d`)
+
+// isNamedAfterValue reports whether a column has its name from an expression or a constant in the settings of the reader. Such a
+// name may have values, and changes with the variables of the job. MySQL calls the column of the text 'abc' abc.
+func isNamedAfterValue(name, settings string) bool {
+	if strings.ContainsAny(name, "'(") {
+		return true
+	}
+	if !strings.Contains(settings, name) {
+		return false
+	}
+	if numberInName().MatchString(name) {
+		return true
+	}
+	text := "'" + name + "'"
+	const space = `(?:\s|\\[nrt])*` // the settings are JSON
+	return strings.Contains(settings, text) &&
+		regexp.MustCompile(`(?i)(select|,|")`+space+regexp.QuoteMeta(validText(text))+space+`(,|from\b|")`).MatchString(settings)
 }
 
 // schemaChanges says how the source differs from the one that the job saw last, and updates the state. The changes of
