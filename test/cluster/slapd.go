@@ -27,6 +27,8 @@ const (
 	SlapdSuffix   = "dc=example,dc=com"
 	SlapdAdmin    = "cn=admin," + SlapdSuffix
 	SlapdPassword = "the-password-of-the-directory"
+	// SlapdPolicy is the entry with the rules for passwords, if a test adds it.
+	SlapdPolicy = "cn=policy," + SlapdSuffix
 )
 
 // slapdConfig takes a name with an empty password for an anonymous login, as Active Directory does.
@@ -35,6 +37,7 @@ include %[1]s/etc/ldap/schema/cosine.schema
 include %[1]s/etc/ldap/schema/nis.schema
 modulepath %[1]s/usr/lib/ldap
 moduleload back_mdb
+moduleload ppolicy
 allow bind_anon_dn
 security tls=1
 TLSCertificateFile %[2]s/server.pem
@@ -44,6 +47,8 @@ directory %[2]s
 suffix ` + SlapdSuffix + `
 rootdn ` + SlapdAdmin + `
 rootpw ` + SlapdPassword + `
+overlay ppolicy
+ppolicy_default ` + SlapdPolicy + `
 access to * by users read by anonymous auth
 `
 

@@ -17,8 +17,23 @@ import (
 // Directory is an LDAP server whose groups give the roles. Each connection has TLS.
 type Directory struct {
 	directorySettings
-	tls *tls.Config
+	tls     *tls.Config
+	service serviceAccount
 }
+
+// RefusalError is ErrDenied with the reason of the directory. That is for the logs, and not for the one who logs in.
+// It names a user only if the directory knows that name, because people also type passwords into that field.
+type RefusalError struct {
+	Reason string
+}
+
+// Error implements error.
+func (e *RefusalError) Error() string { return "LDAP has refused a user: " + e.Reason }
+
+// Unwrap returns ErrDenied.
+func (e *RefusalError) Unwrap() error { return ErrDenied }
+
+func refusal(format string, args ...any) error { return &RefusalError{fmt.Sprintf(format, args...)} }
 
 const directoryTimeout = 10 * time.Second
 
@@ -44,13 +59,20 @@ func (d *Directory) login(name, password string) (user User, _ error) {
 		if err != nil {
 			return err
 		}
+		if d.isServiceAccount(dn) {
+			return d.comparePassword(password)
+		}
 		err = conn.Bind(dn, password)
-		if ldap.IsErrorAnyOf(err, ldap.LDAPResultInvalidCredentials, ldap.LDAPResultUnwillingToPerform, ldap.LDAPResultConstraintViolation) {
-			return ErrDenied
+		if isRefusedBind(err) {
+			return refusal("the password of %q is wrong, or its account is locked or expired: %q", dn, err)
 		}
 		return err
 	})
 	return user, err
+}
+
+func isRefusedBind(err error) bool {
+	return ldap.IsErrorAnyOf(err, ldap.LDAPResultInvalidCredentials, ldap.LDAPResultUnwillingToPerform, ldap.LDAPResultConstraintViolation)
 }
 
 func (d *Directory) roleOf(name string) (role Role, _ error) {
@@ -67,12 +89,16 @@ func (d *Directory) find(conn *ldap.Conn, name string) (dn string, _ Role, _ err
 	if err != nil {
 		return "", "", err
 	}
-	if len(users) != 1 {
-		return "", "", ErrDenied
+	if len(users) == 0 {
+		return "", "", refusal("no entry below %s matches the userFilter %s", d.UserBase, d.UserFilter)
+	}
+	if len(users) > 1 {
+		return "", "", refusal("%d entries match the name, such as %q and %q; narrow userBase or userFilter",
+			len(users), users[0].DN, users[1].DN)
 	}
 	stored := storedName(users[0], name)
 	if stored == "" && checkName(name) != nil { // a directory may ignore accents, and each spelling would get its own free tries
-		return "", "", ErrDenied
+		return "", "", refusal("the entry %q spells the name in another way, or does not show it", users[0].DN)
 	}
 	dn = users[0].DN
 	isMember := "(|" + fillFilter(d.GroupFilter, name, dn) + fillFilter(d.GroupFilter, cmp.Or(stored, name), dn) + ")" // memberUid minds the case
@@ -87,7 +113,8 @@ func (d *Directory) find(conn *ldap.Conn, name string) (dn string, _ Role, _ err
 			}
 		}
 	}
-	return dn, "", ErrDenied
+	return dn, "", refusal("no group of a role matches the groupFilter %s for %q; "+
+		"a group does not list the members of its nested groups, nor those whose primary group it is", d.GroupFilter, dn)
 }
 
 var nameAttribute = lazyregexp.New(`\(([\w-]+)=\{user\}\)`)
@@ -114,10 +141,6 @@ func storedName(user *ldap.Entry, name string) string {
 
 // with calls use with a new connection that is logged in as bindDN.
 func (d *Directory) with(use func(*ldap.Conn) error) error {
-	password, err := d.bindPassword()
-	if err != nil {
-		return err
-	}
 	conn, err := ldap.DialURL(d.URL, ldap.DialWithDialer(&net.Dialer{Timeout: directoryTimeout}), ldap.DialWithTLSConfig(d.tls))
 	if err != nil {
 		return fmt.Errorf("connect to %s: %w", d.URL, err)
@@ -130,7 +153,7 @@ func (d *Directory) with(use func(*ldap.Conn) error) error {
 		}
 	}
 	if d.BindDN != "" {
-		if err := conn.Bind(d.BindDN, password); err != nil {
+		if err := d.bindService(conn); err != nil {
 			return fmt.Errorf("log in to %s as %s: %w", d.URL, d.BindDN, err)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/go-ldap/ldap/v3"
 )
@@ -25,6 +26,7 @@ type directorySettings struct {
 	UserFilter       string            `json:"userFilter"`
 	GroupFilter      string            `json:"groupFilter"`
 	Groups           map[Role][]string `json:"groups"`
+	PasswordPage     string            `json:"passwordPage"`
 }
 
 // LoadDirectory reads the settings of an LDAP directory. It connects to nothing.
@@ -33,7 +35,7 @@ func LoadDirectory(file string) (*Directory, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &Directory{directorySettings: directorySettings{
+	d := &Directory{service: serviceAccount{now: time.Now}, directorySettings: directorySettings{
 		UserFilter:  "(uid={user})",
 		GroupFilter: "(|(member={dn})(uniqueMember={dn})(memberUid={user}))",
 	}}
@@ -60,6 +62,8 @@ func (s *directorySettings) check() error {
 		return errors.New("bindDN and bindPasswordFile need each other")
 	case len(s.Groups) == 0:
 		return errors.New(`groups is missing: name those of each role, as in {"viewer": ["cn=staff,dc=example,dc=com"]}`)
+	case s.PasswordPage != "" && !strings.HasPrefix(s.PasswordPage, "https://"):
+		return errors.New("passwordPage must begin with https://")
 	case !strings.Contains(s.UserFilter, "{user}"):
 		return errors.New("userFilter lacks {user}")
 	case fillFilter(s.GroupFilter, "a", "b") == s.GroupFilter:

@@ -11,7 +11,7 @@ import (
 
 // The limits of a password.
 const (
-	shortestPassword = 10
+	ShortestPassword = 10
 	maxPasswordBytes = 1024
 )
 
@@ -28,9 +28,19 @@ func newHash() passwordHash {
 	return passwordHash{Passes: 2, MemoryKiB: 19 << 10, Salt: rand.Text()}
 }
 
+// ErrLength refuses a new password.
+var ErrLength = fmt.Errorf("a password needs at least %d characters, and has at most %d bytes", ShortestPassword, maxPasswordBytes)
+
+func checkLength(password string) error {
+	if utf8.RuneCountInString(password) < ShortestPassword || len(password) > maxPasswordBytes {
+		return ErrLength
+	}
+	return nil
+}
+
 func hashPassword(password string) (passwordHash, error) {
-	if utf8.RuneCountInString(password) < shortestPassword || len(password) > maxPasswordBytes {
-		return passwordHash{}, fmt.Errorf("a password needs at least %d characters, and has at most %d bytes", shortestPassword, maxPasswordBytes)
+	if err := checkLength(password); err != nil {
+		return passwordHash{}, err
 	}
 	h := newHash()
 	h.Key = h.keyOf(password)

@@ -67,20 +67,29 @@ func NewSessions(file File, directory *Directory, now func() time.Time) *Session
 // also type passwords into that field.
 func (s *Sessions) Login(ctx context.Context, name, password, address string) (secret string, _ User, _ error) {
 	name = loginName(name)
-	if wait := s.beginTry(name, address); wait > 0 {
-		return "", User{}, &WaitError{wait}
+	done, err := s.admit(ctx, name, address)
+	if err != nil {
+		return "", User{}, err
 	}
-	select {
-	case s.checking <- struct{}{}:
-		defer func() { <-s.checking }()
-	case <-ctx.Done():
-		return "", User{}, ctx.Err()
-	}
+	defer done()
 	found, err := s.checkPassword(name, password)
 	if err != nil {
 		return "", User{Name: found.Name}, err
 	}
 	return s.begin(found, address), found.User, nil
+}
+
+// admit waits until a password may be checked. The caller calls done after that.
+func (s *Sessions) admit(ctx context.Context, name, address string) (done func(), _ error) {
+	if wait := s.beginTry(name, address); wait > 0 {
+		return nil, &WaitError{wait}
+	}
+	select {
+	case s.checking <- struct{}{}:
+		return func() { <-s.checking }, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
 }
 
 // beginTry counts a login as failed until it has succeeded. So many tries at once get no further than one after the other.

@@ -93,3 +93,28 @@ func TestFileHasNoSecret(t *testing.T) {
 		}
 	}
 }
+
+func TestGuessesOfTheOldPasswordAreSlowedDown(t *testing.T) {
+	const next = "another long one"
+	s, now := newSessions(t, nil)
+	secret, _, err := s.Login(t.Context(), "ada", password, "here")
+	must(t, err)
+	for range freeFailuresOfName {
+		if _, err := s.ChangePassword(t.Context(), secret, "wrong", next, "here"); !errors.Is(err, ErrDenied) {
+			t.Fatalf("a wrong password: %v", err)
+		}
+	}
+	_, err = s.ChangePassword(t.Context(), secret, password, next, "here")
+	if _, isWait := errors.AsType[*WaitError](err); !isWait {
+		t.Fatalf("the next try: %v", err)
+	}
+	*now = now.Add(firstPause)
+	renewed, err := s.ChangePassword(t.Context(), secret, password, next, "here")
+	must(t, err)
+	if _, err := s.UserOf(secret); !errors.Is(err, ErrDenied) {
+		t.Errorf("the old session: %v", err)
+	}
+	if user, err := s.UserOf(renewed); user != (User{"ada", Operator}) {
+		t.Errorf("the new session has %v: %v", user, err)
+	}
+}
