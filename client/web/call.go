@@ -37,7 +37,10 @@ func (c *call) text(key string, args ...any) string { return c.kit.Text(c.lang, 
 // isFragment reports whether ui.js has sent the request.
 func (c *call) isFragment() bool { return c.r.Header.Get("Weft-Fragment") != "" }
 
-func (c *call) isAPI() bool { return strings.HasPrefix(c.r.URL.Path, "/api/") }
+// isAPI reports whether the request is one of a program, which has a token.
+func (c *call) isAPI() bool {
+	return strings.HasPrefix(c.r.URL.Path, "/api/") || c.team != nil && c.r.URL.Path == metricsPath
+}
 
 // view is a whole page.
 type view struct {

@@ -17,6 +17,7 @@ import (
 type Listener struct {
 	Port    int
 	sockets []net.Listener
+	pair    *keyPair // nil without TLS
 }
 
 // Listen opens a port, or a free one for 0. It takes the port on both 127.0.0.1 and ::1. A browser tries both, so
@@ -50,6 +51,11 @@ func listenOnBoth(port int) (*Listener, error) {
 // Serve answers requests until ctx ends, and closes the port.
 func (l *Listener) Serve(ctx context.Context, handler http.Handler) error {
 	server := &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute}
+	if s, isOwn := handler.(*Server); isOwn && s.team != nil && l.pair != nil {
+		watching, stop := context.WithCancel(ctx)
+		defer stop()
+		go l.pair.watch(watching, s.team.OnProblem)
+	}
 	failed := make(chan error, len(l.sockets))
 	for _, socket := range l.sockets {
 		go func() { failed <- server.Serve(socket) }()

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"sync"
 
 	"github.com/weft-hadoop/weft/client"
@@ -72,7 +73,7 @@ func New(o Options) (*Server, error) {
 	s.options = o
 	routes := allRoutes()
 	if o.Team != nil {
-		routes = append(routes, teamRoutes()...)
+		routes = slices.Concat(routes, teamRoutes(), passwordRoutes(), monitorRoutes())
 		if s.team, err = s.openTeam(*o.Team); err != nil {
 			_ = s.jobs.Close() // it was only read
 			return nil, err

@@ -70,7 +70,7 @@ type testAnswer struct {
 // newRequest returns a request with the cookie, or for the API with the bearer token.
 func (u *testUI) newRequest(method, path string, body io.Reader) *http.Request {
 	r := httptest.NewRequestWithContext(u.t.Context(), method, "http://127.0.0.1"+path, body)
-	if strings.HasPrefix(path, "/api/") {
+	if strings.HasPrefix(path, "/api/") || path == metricsPath {
 		r.Header.Set("Authorization", "Bearer "+u.token)
 		r.Header.Set("Content-Type", "application/json")
 	} else {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/weft-hadoop/weft/client/internal/team"
@@ -31,7 +32,7 @@ type TeamOptions struct {
 	// MaxRuns and MaxRunsPerConnection limit the active runs. A scheduled run is late if it waits longer than LateAfter.
 	MaxRuns, MaxRunsPerConnection int
 	LateAfter                     time.Duration
-	// OnProblem, if not nil, gets the faults of the schedules and of the directory.
+	// OnProblem, if not nil, gets the faults of the schedules, the directory and the certificate, and why LDAP has refused a user.
 	OnProblem func(error)
 }
 
@@ -47,12 +48,14 @@ type teamServer struct {
 	TeamOptions
 	// origin is URL as a browser spells it, and host its host name.
 	origin, host string
-	accounts     accounts.File
-	directory    *accounts.Directory // may be nil
-	sessions     *accounts.Sessions
-	audit        audit.Log
-	versions     *versions.Store
-	dispatcher   *dispatch.Dispatcher
+	// cookie is the name of the session's cookie. It has the port of URL, because a browser shares cookies among all ports.
+	cookie     string
+	accounts   accounts.File
+	directory  *accounts.Directory // may be nil
+	sessions   *accounts.Sessions
+	audit      audit.Log
+	versions   *versions.Store
+	dispatcher *dispatch.Dispatcher
 }
 
 func usageProblem(subject string, err error, hint string) error {
@@ -94,6 +97,10 @@ func (t *teamServer) parseURL() error {
 	}
 	t.host = address.Hostname()
 	t.origin = "https://" + strings.TrimSuffix(address.Host, ":443")
+	t.cookie = sessionCookie
+	if address.Port() != "" && address.Port() != "443" {
+		t.cookie += "-" + address.Port()
+	}
 	return nil
 }
 
@@ -130,5 +137,8 @@ func (s *Server) RunSchedules(ctx context.Context) {
 			}
 		}()
 	}
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	watching.Go(func() { t.dispatcher.WatchHealth(ctx, t.OnProblem) })
 	t.dispatcher.Run(ctx, t.OnProblem)
 }

@@ -102,7 +102,8 @@ func (u *testUI) awaitRuns(file string, want ...scheduler.State) {
 
 // The lists are written out, so that a route which opens to a lower role needs a change here.
 var (
-	routesOfViewers = []string{"GET /{$}", "GET /static/{file}", "POST /preferences", "POST /logout", "GET /jobs", "GET /job", "GET /job/schedule",
+	routesOfViewers = []string{"GET /{$}", "GET /static/{file}", "POST /preferences", "POST /logout",
+		"GET /password", "POST /password", "GET /metrics", "GET /jobs", "GET /job", "GET /job/schedule",
 		"GET /runs", "GET /runs/{id}", "GET /api/v1/openapi.json", "GET /api/v1/plugins", "GET /api/v1/plugins/{name}", "GET /api/v1/jobs",
 		"GET /api/v1/runs", "GET /api/v1/runs/{id}", "GET /api/v1/runs/{id}/tables", "GET /api/v1/runs/{id}/history"}
 	routesOfOperators = []string{"POST /runs", "POST /runs/{id}/kill", "POST /runs/{id}/resume", "POST /job/pause", "POST /job/continue",

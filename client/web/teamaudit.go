@@ -57,7 +57,8 @@ func (c *call) withAudit(r route) error {
 }
 
 // routesWithoutValues show an editor no more than a viewer. Each other answer to an editor counts as a view of values.
-var routesWithoutValues = []string{"GET /{$}", "GET /runs", "GET /audit", "GET /static/{file}", "POST /preferences", "POST /logout"}
+var routesWithoutValues = []string{"GET /{$}", "GET /runs", "GET /audit", "GET /static/{file}", "POST /preferences", "POST /logout",
+	"GET /password", "GET " + metricsPath}
 
 // recordedViews has the entries of the last minutes, because pages poll.
 type recordedViews struct {

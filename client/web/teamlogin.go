@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// sessionCookie has a prefix with which a browser accepts it only over TLS, and only from this host.
+	// sessionCookie has a prefix with which a browser accepts it only over TLS, and only from this host. See teamServer.cookie.
 	sessionCookie = "__Host-weft"
 	maxLoginBytes = 8 << 10
 	// strangerDeadline limits the body of a request without a login.
@@ -31,7 +31,9 @@ func (c *call) serveTeam() (err error) {
 	deadlines := http.NewResponseController(c.w)
 	_ = deadlines.SetReadDeadline(time.Now().Add(strangerDeadline)) // only the recorder of a test has no deadlines
 	switch {
-	case !strings.EqualFold((&url.URL{Host: c.r.Host}).Hostname(), c.team.host):
+	case c.r.URL.Path == healthPath:
+		return c.health()
+	case !strings.EqualFold((&url.URL{Host: c.r.Host}).Hostname(), c.team.host) && c.r.URL.Path != metricsPath: // that needs a token
 		http.Error(c.w, "weft ui answers only under the host name of its --url. A proxy must pass the header Host on.", http.StatusMisdirectedRequest)
 		return nil
 	case isForeign(c.r, c.team.origin) && !isFollowedLink(c.r):
@@ -66,7 +68,7 @@ func (c *call) identify() (accounts.User, error) {
 }
 
 func (c *call) sessionSecret() string {
-	cookie, err := c.r.Cookie(sessionCookie)
+	cookie, err := c.r.Cookie(c.team.cookie)
 	if err != nil {
 		return ""
 	}
@@ -75,6 +77,7 @@ func (c *call) sessionSecret() string {
 
 func (c *call) askForLogin(why error) error {
 	status, message := http.StatusUnauthorized, ""
+	c.logRefusal(why)
 	if !errors.Is(why, accounts.ErrDenied) {
 		c.team.OnProblem(fmt.Errorf("check a login: %w", why))
 		status = http.StatusServiceUnavailable
@@ -92,6 +95,23 @@ func (c *call) askForLogin(why error) error {
 	return c.refusal(status, "login.ended", "login.endedHint")
 }
 
+// logRefusal tells the log of the server why the directory has refused a user. It returns that reason, or "" for another error.
+func (c *call) logRefusal(err error) string {
+	refusal, isRefusal := errors.AsType[*accounts.RefusalError](err)
+	if !isRefusal {
+		return ""
+	}
+	c.team.OnProblem(refusal)
+	return refusal.Reason
+}
+
+// waitMessage sets the header Retry-After, and returns the same for a person.
+func (c *call) waitMessage(refused *accounts.WaitError) string {
+	seconds := int(refused.Wait/time.Second) + 1
+	c.w.Header().Set("Retry-After", strconv.Itoa(seconds))
+	return c.text("login.wait", seconds)
+}
+
 // loginPage shows the form. back is the page that follows it.
 func (c *call) loginPage(status int, back, message string) error {
 	return c.renderAlone(status, "login", map[string]any{"Back": back, "Message": message})
@@ -106,13 +126,11 @@ func (c *call) checkPassword() error {
 	back := localAddress(form.Get("back"))
 	secret, user, err := c.team.sessions.Login(c.ctx, form.Get("name"), form.Get("password"), c.clientAddress())
 	if refused, isRefused := errors.AsType[*accounts.WaitError](err); isRefused { // it is not recorded, or anybody could fill the disk
-		seconds := int(refused.Wait/time.Second) + 1
-		c.w.Header().Set("Retry-After", strconv.Itoa(seconds))
-		return c.loginPage(http.StatusTooManyRequests, back, c.text("login.wait", seconds))
+		return c.loginPage(http.StatusTooManyRequests, back, c.waitMessage(refused))
 	}
 	entry := audit.Entry{Event: audit.Login, User: user.Name, Address: c.clientAddress()}
 	if err != nil {
-		entry.Event = audit.FailedLogin
+		entry.Event, entry.Subject = audit.FailedLogin, c.logRefusal(err)
 	}
 	if err := c.team.audit.Add(entry); err != nil {
 		return c.askForLogin(err)
@@ -128,7 +146,7 @@ func (c *call) checkPassword() error {
 }
 
 func (c *call) setSession(secret string, life time.Duration) {
-	http.SetCookie(c.w, &http.Cookie{Name: sessionCookie, Value: secret, Path: "/", MaxAge: int(life / time.Second),
+	http.SetCookie(c.w, &http.Cookie{Name: c.team.cookie, Value: secret, Path: "/", MaxAge: int(life / time.Second),
 		Secure: true, HttpOnly: true, SameSite: http.SameSiteLaxMode})
 }
 
@@ -141,11 +159,16 @@ func (c *call) logout() error {
 	return c.redirect(loginPath)
 }
 
-// clientAddress trusts only the last entry of X-Forwarded-For, which the proxy has added.
+// clientAddress trusts only the last entry of X-Forwarded-For, which the proxy has added. Some proxies add a port to it.
 func (c *call) clientAddress() string {
 	if c.team.BehindProxy {
 		list := strings.Join(c.r.Header.Values("X-Forwarded-For"), ",")
-		if ip := net.ParseIP(strings.TrimSpace(list[strings.LastIndexByte(list, ',')+1:])); ip != nil {
+		last := strings.TrimSpace(list[strings.LastIndexByte(list, ',')+1:])
+		if host, _, err := net.SplitHostPort(last); err == nil {
+			last = host
+		}
+		ip := net.ParseIP(strings.Trim(last, "[]"))
+		if ip != nil {
 			return ip.String()
 		}
 	}

@@ -71,13 +71,17 @@ func (t *text) family(name, kind, help string) *text {
 
 // sample adds a value. labels are pairs of name and value.
 func (t *text) sample(value float64, labels ...string) *text {
-	t.data, t.header = append(t.data, t.header+t.name+"{"+jobLabel+`="`...), ""
-	t.escape(t.job)
-	for pair := range slices.Chunk(labels, 2) {
-		t.data = append(t.data, `",`+pair[0]+`="`...)
-		t.escape(pair[1])
+	t.data, t.header = append(t.data, t.header+t.name...), ""
+	if t.job != "" || len(labels) > 0 {
+		t.data = append(t.data, "{"+jobLabel+`="`...)
+		t.escape(t.job)
+		for pair := range slices.Chunk(labels, 2) {
+			t.data = append(t.data, `",`+pair[0]+`="`...)
+			t.escape(pair[1])
+		}
+		t.data = append(t.data, `"}`...)
 	}
-	t.data = append(strconv.AppendFloat(append(t.data, `"} `...), value, 'f', -1, 64), '\n')
+	t.data = append(strconv.AppendFloat(append(t.data, ' '), value, 'f', -1, 64), '\n')
 	return t
 }
 

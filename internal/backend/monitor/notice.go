@@ -17,7 +17,7 @@ import (
 type Notice struct {
 	Event string `json:"event"`
 	Job   string `json:"job"`
-	// Route names source and target of a job whose name weft copy has made.
+	// Route names source and target of a job whose name weft copy has made. For another job of a team it is the file.
 	Route string    `json:"route,omitempty"`
 	Host  string    `json:"host"`
 	Time  time.Time `json:"time"`
@@ -75,7 +75,11 @@ func (n Notice) lines() (lines []string) {
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	switch n.Event {
 	case job.EventFailure:
-		add("weft: job %s has failed", n.Job)
+		if n.Job == ServerName {
+			add("weft: the server of a team starts no runs")
+		} else {
+			add("weft: job %s has failed", n.Job)
+		}
 		add("%s: %s (exit code %d)", n.Code, errcode.MeaningOf(n.Code), n.ExitCode)
 	case job.EventRecovery:
 		add("weft: job %s works again", n.Job)
@@ -109,6 +113,8 @@ func (n Notice) lines() (lines []string) {
 	}
 	if n.RunID != "" {
 		add("Details: weft status %s", n.RunID)
+	} else if n.Code == errcode.ServerStalled {
+		add("The log of the server has the cause.")
 	} else if n.Event == job.EventFailure {
 		add("No run has started. The cause is in the output of the command, or on the job's page of a team's server.")
 	}

@@ -16,11 +16,12 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
-const metricsType = "text/plain; version=0.0.4; charset=utf-8"
+// MetricsType is the content type of the text format of Prometheus.
+const MetricsType = "text/plain; version=0.0.4; charset=utf-8"
 
 // newGateway returns the receiver for the group of one job.
 func newGateway(ctx context.Context, s job.Metrics, name string, log *slog.Logger) *receiver {
-	header := http.Header{"Content-Type": {metricsType}}
+	header := http.Header{"Content-Type": {MetricsType}}
 	if s.Username != "" {
 		header.Set("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(s.Username+":"+s.Password)))
 	}
@@ -91,7 +92,7 @@ func (m *Monitor) serve() {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /metrics", func(w http.ResponseWriter, _ *http.Request) {
 		f := m.served()
-		w.Header().Set("Content-Type", metricsType)
+		w.Header().Set("Content-Type", MetricsType)
 		_, _ = w.Write(append(f.ofRun(), f.ofSuccesses()...)) // fails only if the scraper is gone
 	})
 	const timeout = 30 * time.Second

@@ -72,6 +72,7 @@ const (
 	Position      = "E7013"
 	Died          = "E7014"
 	Late          = "E7015"
+	ServerStalled = "E7016"
 	Bug           = "E9001"
 	Unclassed     = "E9002"
 )
@@ -157,6 +158,7 @@ func Table() []Entry {
 		{Position, ExitUsage, "weft cannot decide which rows the incremental run must read: the job has changed, the writer removes rows of other runs, or the numbers in the table start from a low one again. Or a history has a gap", "follow the hint, which names a command of weft position or a setting. The target is unchanged, except that a history has the changes before its gap"},
 		{Died, ExitUnknown, "a run of a team's server has lost its process", "nothing, if the server's next try succeeds. Otherwise look at the memory and the log of the machine"},
 		{Late, ExitTemporary, "a scheduled run of a team's server has not started in time", "look for a run that hangs, or raise the limits of the server"},
+		{ServerStalled, ExitTemporary, "the scheduler of a team's server cannot store its state, as on a full disk, or it hangs", "make room on the disk of the job folder. The server then makes up the missed runs"},
 		{Bug, ExitFailed, "an internal error of weft", "please report it with the log"},
 		{Unclassed, ExitFailed, "an error without a code of its own", "the message says what happened"},
 	}

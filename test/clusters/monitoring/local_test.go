@@ -156,7 +156,7 @@ func dashboardHas(t *testing.T, metrics string) {
 
 func TestAlertRules(t *testing.T) {
 	t.Parallel()
-	promtool(t, "", "check", "rules", "--lint-fatal", "../../../conf/monitoring/alerts.yml")
+	promtool(t, "", "check", "rules", "--lint-fatal", "../../../conf/monitoring/alerts.yml", "../../../conf/monitoring/server-alerts.yml")
 	promtool(t, "", "test", "rules", "testdata/alerts_test.yml")
 }
 

@@ -45,6 +45,8 @@ type Dispatcher struct {
 	mu      sync.Mutex
 	machine *scheduler.Machine
 	problem error // of the last step
+
+	health health
 }
 
 const (
@@ -100,6 +102,7 @@ func (d *Dispatcher) Run(ctx context.Context, report func(error)) {
 	ticker := time.NewTicker(stepPause)
 	defer ticker.Stop()
 	for ctx.Err() == nil {
+		d.health.steps.Add(1)
 		before := d.Problem()
 		for _, a := range d.step() {
 			working.Go(func() {
