@@ -129,7 +129,7 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 	if o.From != "" || o.Until != "" {
 		j.spec.Range = &job.Range{From: o.From, Until: o.Until}
 	}
-	j.spec.Route = routeOf(j.spec)
+	j.spec.Route, j.spec.TeamFile = routeOf(j.spec), teamFileOf(file)
 	if d := (job.Decisions{AllowMassDelete: o.AllowMassDelete, TakeOver: o.TakeOver, ReplaceOldDay: o.ReplaceOldDay, OnGap: o.OnGap}); d != (job.Decisions{}) {
 		if err := checkDecisions(c.registry, j.spec, d); err != nil {
 			return nil, publicError(err, nil)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/backend/monitor"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
@@ -82,10 +83,20 @@ func (c *Client) NotifyFailure(ctx context.Context, file string, params map[stri
 	if spec == nil {
 		spec = &job.Spec{Name: strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), Setting: c.config.Site.Setting()}
 	}
-	spec.Route = routeOf(spec)
+	spec.Route, spec.TeamFile = routeOf(spec), teamFileOf(file)
 	op := c.begin("")
 	defer op.end(new(error))
 	op.notifyNotStarted(ctx, spec, c.placeOf(cmp.Or(on, Local), spec.Setting), cause)
+}
+
+// teamFileOf returns job.Spec.TeamFile.
+func teamFileOf(file string) string {
+	path, err := filepath.Abs(file)
+	if err != nil || file == monitor.ServerName || !frontEndOfFile(file).HasFile() {
+		return ""
+	}
+	_, name, _ := team.FolderOf(path) // the name is empty without a team
+	return name
 }
 
 // noticeRootWait limits the wait for the folder that remembers the notices of a job.

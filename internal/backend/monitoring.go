@@ -17,7 +17,8 @@ func (s *Session) NewMonitoring(ctx context.Context, spec *job.Spec) *job.Monito
 		return nil
 	}
 	now := time.Now().UTC()
-	m := &job.Monitoring{Metrics: s.Site.Metrics, Lineage: s.Site.Lineage, Notices: receivers, Route: spec.Route, UUID: monitor.NewUUID(now), Launched: now}
+	m := &job.Monitoring{Metrics: s.Site.Metrics, Lineage: s.Site.Lineage, Notices: receivers, Route: spec.NoticeRoute(),
+		UUID: monitor.NewUUID(now), Launched: now}
 	secrets, found := m.Resolve(s.secretEnvironment(ctx))
 	s.hide(secrets)
 	s.Warn(WarningsOf(found)...)

@@ -42,7 +42,7 @@ type Monitoring struct {
 	Lineage Lineage `json:"lineage"`
 	// Notices are the receivers of the site and of the job. One whose secret is missing has no URL.
 	Notices []NamedReceiver `json:"notices,omitempty"`
-	// Route is that of the job's spec.
+	// Route is the NoticeRoute of the job's spec.
 	Route string `json:"route,omitempty"`
 	// UUID is the id of the execution in OpenLineage.
 	UUID string `json:"uuid"`

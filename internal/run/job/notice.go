@@ -137,6 +137,9 @@ func (r Receiver) checkMail() error {
 	return nil
 }
 
+// NoticeRoute returns what tells the notices of a job from those of others with its name. It may be empty.
+func (s *Spec) NoticeRoute() string { return cmp.Or(s.Route, s.TeamFile) }
+
 // WithRoute returns a name that differs between jobs with one name and different routes.
 func WithRoute(name, route string) string {
 	if route == "" {
