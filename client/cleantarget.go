@@ -184,7 +184,7 @@ func (t *targetCleaner) committer(ctx context.Context, r *openRun) (_ plugins.Co
 // loadSpec sets spec or specErr, unless one is set.
 func (r *openRun) loadSpec(ctx context.Context) {
 	if r.spec == nil && r.specErr == nil {
-		r.spec, r.specErr = r.op.StoredSpec(ctx, r.folder, r.id)
+		r.spec, r.specErr = r.op.CurrentSpec(ctx, r.folder, r.id)
 	}
 }
 

@@ -90,6 +90,7 @@ func New(o Options) (_ *Client, err error) {
 	if c.stateDir, err = stateDirOf(cmp.Or(o.StateDir, defaultStateDir(config))); err != nil {
 		return nil, errcode.New(errcode.Usage, "--state-dir", err)
 	}
+	config.SecretsDir = c.secretsFolder()
 	if c.registry, err = plugins.NewRegistry(config.AllPlugins(nil)...); err != nil {
 		return nil, err
 	}

@@ -121,7 +121,7 @@ func (s *userSite) uses(file string) int { return strings.Count(s.text.String(),
 
 // secretFile returns the file of a reference if SaveConnection has written it, or else "".
 func (s *userSite) secretFile(reference string) string {
-	file := strings.TrimSuffix(strings.TrimPrefix(reference, "${file:"), "}")
+	file := s.client.config.FileOf(reference)
 	if filepath.Dir(file) != s.client.secretsFolder() || !strings.HasPrefix(filepath.Base(file), connectionSecret) {
 		return ""
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/backend"
@@ -122,7 +123,7 @@ func (s *starter) refuseToChangeActive(jobChanged bool) error {
 	case jobChanged:
 		how, hint = "with the job as it was", remedy.Hint("%s; wait for its end or %s, then repeat this command",
 			remedy.NothingChanged, remedy.Command("kill", s.Run))
-	case s.resume != nil && (s.resume.FromScratch || !s.Changes.IsZero()):
+	case s.resume != nil && (s.resume.FromScratch || !s.Changes.IsZero() && !s.changesOnlyPasswordsOfFollower()):
 		how, hint = "and cannot be changed", remedy.Hint("%s first, or resume it without these flags", remedy.Command("kill", s.Run))
 	default:
 		return nil
@@ -232,15 +233,8 @@ func changesOfJob(ctx context.Context, folder checkpoint.Folder, stored, open *j
 	if sameSides(stored.QuoteNumericSecrets(open), open) {
 		return c, nil
 	}
-	key, err := folder.Key(ctx)
-	if err != nil {
-		return c, err
-	}
-	encrypted, err := job.Encrypt(open, key)
-	if err != nil {
-		return c, err
-	}
-	c.Secrets, err = encrypted.EncryptedSecrets()
+	c.FollowsReferences = maps.Equal(stored.References, open.References)
+	c.Secrets, err = encryptedSecrets(ctx, folder, open)
 	return c, err
 }
 

@@ -105,7 +105,7 @@ func (c *Client) storedPasswords() map[string]string {
 			references = append(references, text)
 		}
 	}
-	bySecret, world := make(map[string]string), job.ProcessEnvironment()
+	bySecret, world := make(map[string]string), job.ProcessEnvironment().WithStoredSecrets(c.secretsFolder())
 	world.Getenv = c.config.Getenv
 	for _, reference := range references {
 		config, _ := json.Marshal([]string{reference}) // a text has no error

@@ -186,7 +186,7 @@ func (c *Client) secretsFolder() string {
 
 // isStoredPassword reports whether a reference is one of SetSecret, or of a named connection.
 func (c *Client) isStoredPassword(reference string) bool {
-	if path, ok := strings.CutPrefix(reference, "${file:"); ok && strings.HasPrefix(filepath.Clean(path), c.secretsFolder()+"/") {
+	if strings.HasPrefix(c.config.FileOf(reference), c.secretsFolder()+"/") {
 		return true
 	}
 	for _, named := range c.config.Site.Latest().Connections {

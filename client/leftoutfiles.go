@@ -52,7 +52,10 @@ func (s *starter) skipRunsWithLeftOutFiles(ctx context.Context) error {
 	stored, err := s.op.StoredSpec(ctx, s.Folder, s.Run)
 	if !errors.Is(err, fs.ErrNotExist) {
 		s.Spec, s.Changes.Secrets = stored, nil // they are encrypted with the key of the first run
-		return err
+		if err != nil {
+			return err
+		}
+		return s.followConnections(ctx)
 	}
 	earlier, err := last.Changes(ctx)
 	if err != nil {

@@ -9,7 +9,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
@@ -17,7 +19,7 @@ import (
 func (s *starter) renewPasswords(ctx context.Context) error {
 	isGiven := s.resume.SourcePassword+s.resume.TargetPassword != ""
 	if !isGiven && !s.resume.RereadSecrets {
-		return nil
+		return s.followConnections(ctx)
 	}
 	secrets, err := s.Spec.EncryptedSecrets() // they are in clear here
 	if err != nil {
@@ -47,14 +49,70 @@ func (s *starter) renewPasswords(ctx context.Context) error {
 			return problem
 		}
 	}
-	renewed, err := s.Spec.Renewed(secrets)
+	renewed, err := s.Spec.WithSecrets(secrets)
+	if err != nil || renewed == s.Spec {
+		return err
+	}
+	s.Spec, s.Changes.FollowsReferences = renewed, !isGiven
+	s.Changes.Secrets, err = encryptedSecrets(ctx, s.Folder, renewed)
+	return err
+}
+
+// followConnections puts the present passwords of its named connections into the job.
+func (s *starter) followConnections(ctx context.Context) error {
+	renewed, err := s.op.WithConnectionPasswords(ctx, s.Folder, s.Spec)
+	if err == nil {
+		s.hasNewPasswords, s.Spec = renewed != s.Spec, renewed
+	}
+	return err
+}
+
+// storeNewPasswords puts the passwords of followConnections among the changes of the run. It hands all new passwords to an
+// active follower on a cluster.
+func (s *starter) storeNewPasswords(ctx context.Context, what decision) (err error) {
+	if s.hasNewPasswords && what != report && what != startNew {
+		s.Changes.FollowsReferences = true
+		if s.Changes.Secrets, err = encryptedSecrets(ctx, s.Folder, s.Spec); err != nil {
+			return err
+		}
+	}
+	if what != attach || !s.changesOnlyPasswordsOfFollower() {
+		return nil
+	}
+	seen, last, err := s.Folder.NewestSubmission(ctx)
 	if err != nil {
 		return err
 	}
-	renewed.Resolved, renewed.Key = s.Spec.Resolved, s.Spec.Key
-	changes, err := changesOfJob(ctx, s.Folder, s.Spec, renewed)
-	s.Spec, s.Changes.Secrets = renewed, changes.Secrets
-	return err
+	if last == nil || last.Application != s.active.Info().Application {
+		return errcode.New(errcode.Running, "run "+s.Run, job.Overlap.Mark(errors.New("another client is working on it; repeat this command")))
+	}
+	next := *last
+	next.Changes = last.Changes.Then(s.Changes)
+	if err := s.Folder.PutSubmission(ctx, seen+1, next); err != nil {
+		return fmt.Errorf("store the new password: %w", err)
+	}
+	s.op.Step("run %s takes the new password in its next round", s.Run)
+	return nil
+}
+
+// changesOnlyPasswordsOfFollower reports whether an active run can take the changes of a resume.
+func (s *starter) changesOnlyPasswordsOfFollower() bool {
+	others := s.Changes
+	others.Secrets, others.FollowsReferences = nil, false
+	return s.Changes.Secrets != nil && others.IsZero() && s.Spec.Repeats() && s.at.backend != Local
+}
+
+// encryptedSecrets returns the secrets of a job for the Changes of a run folder.
+func encryptedSecrets(ctx context.Context, folder checkpoint.Folder, open *job.Spec) (map[string]string, error) {
+	key, err := folder.Key(ctx)
+	if err != nil {
+		return nil, err
+	}
+	encrypted, err := job.Encrypt(open, key)
+	if err != nil {
+		return nil, err
+	}
+	return encrypted.EncryptedSecrets()
 }
 
 func (s *starter) noNewPasswordError() error {

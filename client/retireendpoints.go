@@ -56,7 +56,7 @@ func (r *retirement) cleanEndpoints(ctx context.Context) error {
 		if isDone[identity] {
 			return nil
 		}
-		open, err := r.op.StoredSpec(ctx, root.Run(run.id), run.id)
+		open, err := r.op.CurrentSpec(ctx, root.Run(run.id), run.id)
 		if r.addProblem("run "+run.id, err); err != nil {
 			return nil
 		}

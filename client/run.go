@@ -185,6 +185,15 @@ func (r *Run) withTables(ctx context.Context, do func(tableList) error) error {
 
 // specOfRun returns the job of the operation's run, with its secrets in clear.
 func (op *operation) specOfRun(ctx context.Context, folder checkpoint.Folder) (*job.Spec, error) {
+	stored, err := op.storedSpecOfRun(ctx, folder)
+	if err != nil {
+		return nil, err
+	}
+	return op.WithConnectionPasswords(ctx, folder, stored)
+}
+
+// storedSpecOfRun is specOfRun with the passwords that the run has stored.
+func (op *operation) storedSpecOfRun(ctx context.Context, folder checkpoint.Folder) (*job.Spec, error) {
 	spec, err := op.StoredSpec(ctx, folder, op.Run)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, backend.UnknownRunError(op.Run, fmt.Errorf("there is no run folder %s", folder.Dir),

@@ -213,8 +213,9 @@ func (o *ResumeOptions) changes(on Backend) (c job.Changes, err error) {
 		Decisions: job.Decisions{AllowMassDelete: o.AllowMassDelete, TakeOver: o.TakeOver, ReplaceOldDay: o.ReplaceOldDay, AllowOlder: o.AllowOlder}}, err
 }
 
-// Resume continues a run where it stopped, with the job that its folder holds. It treats an active run, and one
-// that has succeeded, as [Client.Start] does. Wait for the Run that it returns.
+// Resume continues a run where it stopped, with the job that its folder holds and the present passwords of its named
+// connections. An active run with the setting every on a cluster gets new passwords for its next round. Otherwise it treats
+// an active run, and one that has succeeded, as [Client.Start] does. Wait for the Run that it returns.
 func (r *Run) Resume(ctx context.Context, o ResumeOptions) (_ *Run, err error) {
 	if o.Detach {
 		return r.client.detach(ctx, detachedRequest{Run: r.ID, Table: r.table, Resume: o, Find: r.at.findOptions()})
@@ -227,7 +228,7 @@ func (r *Run) Resume(ctx context.Context, o ResumeOptions) (_ *Run, err error) {
 		return nil, errcode.New(errcode.Usage, "resume "+r.ID, err)
 	}
 	return s.start(ctx, func() (err error) {
-		if s.Spec, err = op.specOfRun(ctx, s.Folder); err != nil {
+		if s.Spec, err = op.storedSpecOfRun(ctx, s.Folder); err != nil {
 			return err
 		}
 		if s.Spec.WritesPipe() {
@@ -262,6 +263,8 @@ type starter struct {
 	givenUp       string         // the same, once this call has ended that run
 	resume        *ResumeOptions // nil for Start
 	table         string         // see Run.WithTable
+	// hasNewPasswords says that a resume has found a new password of a connection. Spec has it, and Changes does not yet.
+	hasNewPasswords bool
 
 	// Set by decide.
 	active  backend.Execution
@@ -301,6 +304,9 @@ func (s *starter) runWith(spec *job.Spec) *openRun {
 func (s *starter) carryOut(ctx context.Context) (*Run, error) {
 	what, err := s.decideWithAnswers(ctx)
 	if err != nil {
+		return nil, err
+	}
+	if err := s.storeNewPasswords(ctx, what); err != nil {
 		return nil, err
 	}
 	if what == attach || what == report {

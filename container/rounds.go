@@ -3,11 +3,12 @@ package container
 import (
 	"context"
 
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 )
 
 // RunRounds is Run for a repeated run. It asks the master for a round, works for that, calls afterRound, and asks again.
-func RunRounds(ctx context.Context, o Options, afterRound func()) error {
+func RunRounds(ctx context.Context, o Options, renew job.Renewal, afterRound func()) error {
 	idle := &slot{o: &o}
 	for {
 		a, err := idle.next(ctx)
@@ -16,6 +17,9 @@ func RunRounds(ctx context.Context, o Options, afterRound func()) error {
 		}
 		if a.Round == "" {
 			continue
+		}
+		if o.Spec, err = renew(ctx, o.Spec); err != nil {
+			return err
 		}
 		round := o
 		round.Run, round.Folder = a.Round, o.Folder.OfRound(a.Round)

@@ -27,6 +27,8 @@ import (
 type Config struct {
 	Environ []string
 	Site    *siteconf.Site
+	// SecretsDir has the secrets that the user has typed. It is empty on the nodes of a cluster.
+	SecretsDir string
 	// Credentials say who acts on clusters with Kerberos. The session sets Env.
 	Credentials login.Options
 	// Plugins are added to the built-in ones. Printed gets the rows that a job prints.
@@ -161,7 +163,7 @@ func (s *Session) RereadSecrets(ctx context.Context, spec *job.Spec) map[string]
 
 // secretEnvironment returns what references to secrets are resolved against.
 func (s *Session) secretEnvironment(ctx context.Context) job.Environment {
-	world := job.ProcessEnvironment()
+	world := job.ProcessEnvironment().WithStoredSecrets(s.SecretsDir)
 	world.Getenv = func(name string) (string, bool) {
 		if value, ok := s.Secrets[name]; ok {
 			return value, true

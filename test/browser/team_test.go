@@ -265,3 +265,58 @@ func TestTourOfATeam(t *testing.T) {
 	editor.WaitText("#list", "POST /job/back-fill", "save", "login")
 	editor.stop("team-audit")
 }
+
+func TestOwnPasswordInBothLanguages(t *testing.T) {
+	m := newTeam(t, nil, "team_passwords")
+	m.serve()
+	for role, want := range map[string]struct{ language, wrong, changed string }{
+		"viewer":   {"en", "The current password is wrong", "Your password is changed"},
+		"operator": {"zh-CN", "当前密码错误", "密码已修改"},
+	} {
+		r := m.logIn(role)
+		r.Language(want.language)
+		r.language = want.language
+		r.Click("#own-password")
+		r.AllowError("400")
+		for _, step := range [][3]string{{"a wrong guess", want.wrong, "wrong"}, {teamPassword, want.changed, "changed"}} {
+			r.Type("#old-password", step[0])
+			r.Type("#new-password", "a password of my own")
+			r.Type("#repeated-password", "a password of my own")
+			r.Click("#change-password")
+			r.WaitText("#password .notice", step[1])
+			r.stop("team-password-" + step[2])
+		}
+		r.Language("en")
+		r.Click("#log-out")
+		r.Type("#login-name", role)
+		r.Type("#login-password", "a password of my own")
+		r.Click("#log-in")
+		r.WaitText("#user", role)
+	}
+}
+
+func TestFollowerOfATeamOnYARNTakesANewPassword(t *testing.T) {
+	m := newTeam(t, shared.Hadoop(t), "rotated_shop")
+	execute := func(statement string) {
+		_, err := m.rig.DB.Admin().ExecContext(t.Context(), statement)
+		m.must(err)
+	}
+	execute("CREATE OR REPLACE USER rotated@'127.0.0.1' IDENTIFIED BY 'the-first-password'")
+	execute("GRANT ALL ON rotated_shop.* TO rotated@'127.0.0.1'")
+	m.write("password", "the-first-password")
+	m.write(".weft/site.json", fmt.Sprintf(`{"connections": {"shop": {"url": "mysql://rotated@%s/rotated_shop", "password": "file:%s/password"}}}`,
+		m.rig.DB.Addr(), m.home))
+	m.weft("sync", "shop/orders", "shop/mirror", "--every", "1s", "--save", "mirror.json").Want(t, 0)
+	m.serve()
+	operator := m.logIn("operator")
+	operator.Go("/job?file=mirror.json")
+	operator.Click("#submit-now")
+	m.await("the first round", func() bool { return m.hasRows("mirror", 6000) })
+	execute("ALTER USER rotated@'127.0.0.1' IDENTIFIED BY 'the-second-password'")
+	execute("KILL USER rotated")
+	execute("INSERT INTO rotated_shop.orders VALUES (0, NULL)")
+	m.write("password", "the-second-password")
+	m.await("a round with the new password", func() bool { return m.hasRows("mirror", 6001) })
+	operator.Click("#kill")
+	m.await("the end of the follower", func() bool { return strings.Contains(m.stored("runs"), `"state": "killed"`) })
+}

@@ -173,7 +173,14 @@ func (p *process) runOnce(ctx context.Context, o am.Options) (*job.Result, error
 }
 
 func (p *process) runRounds(ctx context.Context, o am.Options, logFile io.Writer) (*job.Result, error) {
-	loop := rounds.New(rounds.Options{Master: o, Monitor: p.monitoring, Equip: func(round *am.Options) func() {
+	files, err := p.session.ConnectionFiles(ctx, p.folder, o.Spec)
+	if err != nil {
+		return nil, err
+	}
+	renew := func(ctx context.Context, spec *job.Spec) (*job.Spec, error) {
+		return p.session.WithReread(ctx, spec, files)
+	}
+	loop := rounds.New(rounds.Options{Master: o, Monitor: p.monitoring, Renew: renew, Equip: func(round *am.Options) func() {
 		rounds.TrimLog(logFile, o.Log)
 		return p.equip(round)
 	}})

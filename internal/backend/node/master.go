@@ -67,7 +67,7 @@ func (p *Process) Coordinate(ctx context.Context, m Master) (*job.Result, error)
 	o.Run, o.Spec, o.Registry, o.Root, o.Owner, o.Inbox = p.Run, p.Spec, s.Registry, p.Root, p.ID, umbilical.NewInbox()
 	o.SlotsPerContainer, o.Registration.Address = p.Size().SlotsPerContainer, m.Calls.Addr().String()
 	o.Dirty, o.Log, o.Mask, o.Warnings, o.SaveHistory = s.DirtyOptions(), s.Log, s.Mask.Text, s.Warnings, p.Folder.PutHistory
-	master := newCoordinator(o, p.monitorOptions(ctx, HostOf(m.Calls)))
+	master := newCoordinator(o, p.monitorOptions(ctx, HostOf(m.Calls)), p.renewPasswords)
 	link := master.link
 	if m.Link != nil {
 		link = m.Link(link)
@@ -110,10 +110,10 @@ type coordinator struct {
 	report func(*job.Result)
 }
 
-func newCoordinator(o am.Options, monitoring monitor.Options) coordinator {
+func newCoordinator(o am.Options, monitoring monitor.Options, renew job.Renewal) coordinator {
 	if o.Spec.Repeats() {
 		pool := rounds.NewPool(o)
-		loop := rounds.New(rounds.Options{Master: o, Monitor: monitoring, Equip: pool.Equip})
+		loop := rounds.New(rounds.Options{Master: o, Monitor: monitoring, Equip: pool.Equip, Renew: renew})
 		return coordinator{Coordinator: loop, link: pool,
 			run:    func(ctx context.Context) (*job.Result, error) { return pool.Run(ctx, loop) },
 			report: func(*job.Result) {}} // each round has reported itself

@@ -140,6 +140,11 @@ func (p *Process) readRun(ctx context.Context) error {
 	return nil
 }
 
+// renewPasswords is the job.Renewal of a repeated run.
+func (p *Process) renewPasswords(ctx context.Context, spec *job.Spec) (*job.Spec, error) {
+	return p.Session.WithStoredPasswords(ctx, p.Folder, p.Run, spec)
+}
+
 // secret returns a secret key of the credentials.
 func (p *Process) secret(name string) ([]byte, error) {
 	key, ok := p.Credentials.Secret(name)

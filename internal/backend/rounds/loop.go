@@ -49,6 +49,8 @@ type Options struct {
 	Monitor monitor.Options
 	// Equip sets Resources and Launcher of a round. done is called after the round.
 	Equip func(round *am.Options) (done func())
+	// Renew returns the job with its present passwords, or the same job. It is called before each round.
+	Renew job.Renewal
 }
 
 // Loop is one generation of a repeated run. It implements backend.Coordinator.
@@ -181,6 +183,7 @@ func (l *Loop) repeat(ctx context.Context) (*job.Result, error) {
 		o.Warnings.Reset()
 		retryPause = min(max(2*retryPause, time.Second), maxRetryPause)
 		o.Following.RetryPause = retryPause
+		l.renewPasswords(ctx)
 		err := l.openRound(ctx)
 		if errors.Is(err, checkpoint.ErrFenced) {
 			return nil, fmt.Errorf("run %s: %w: %w", o.Run, err, am.ErrNotCurrent)
@@ -201,7 +204,8 @@ func (l *Loop) repeat(ctx context.Context) (*job.Result, error) {
 		l.change(func() { l.state.End(result, time.Now()) })
 		o.Log.Info("round ended", "round", l.state.Number, "state", result.State, "rows", result.RowsWritten, "err", result.Cause)
 		l.hasLoadedFiles = l.hasLoadedFiles || result.Facts.HasLoadedOthers || result.Files != nil && result.Files.Loaded > 0
-		if l.needsUser(ctx, result) {
+		hasNewPassword := result.ExitCode == job.ExitAuth && l.renewPasswords(ctx)
+		if !hasNewPassword && l.needsUser(ctx, result) {
 			return result, nil
 		}
 		if result.State == job.StateSucceeded || result.Log.HasStoppedTables() {
@@ -218,6 +222,20 @@ func (l *Loop) repeat(ctx context.Context) (*job.Result, error) {
 	}
 	o.Following.AdvanceCounters(counting)
 	return backend.KilledEarly(o.Run, o.Spec.Name, context.Cause(l.alive).Error()), nil
+}
+
+// renewPasswords reports whether the job has got a new password.
+func (l *Loop) renewPasswords(ctx context.Context) bool {
+	renewed, err := l.o.Renew(ctx, l.o.Master.Spec)
+	if err != nil {
+		l.o.Master.Log.Warn("the round keeps the earlier passwords", "err", err)
+	}
+	if err != nil || renewed == l.o.Master.Spec {
+		return false
+	}
+	l.o.Master.Log.Info("the run has a new password")
+	l.change(func() { l.o.Master.Spec = renewed })
+	return true
 }
 
 // counterGrace is how long a stopped follower may take to end its round and to set the counters of its target.

@@ -28,6 +28,8 @@ type Changes struct {
 	// Secrets replace those of the spec, for example after a password change. They are encrypted
 	// values by JSON pointer. Spec.Renewed applies them; Over does not.
 	Secrets map[string]string `json:"secrets,omitempty"`
+	// FollowsReferences says that Secrets were read from the References of the spec, and not given in another way.
+	FollowsReferences bool `json:"followsReferences,omitempty"`
 }
 
 // Limits are the fields of Setting that a job file can change in an existing run.
@@ -56,7 +58,7 @@ func (c Changes) Then(younger Changes) Changes {
 	c.Limits = cmp.Or(younger.Limits, c.Limits)
 	c.Consistency = cmp.Or(younger.Consistency, c.Consistency)
 	if younger.Secrets != nil {
-		c.Secrets = younger.Secrets
+		c.Secrets, c.FollowsReferences = younger.Secrets, younger.FollowsReferences
 	}
 	return c
 }

@@ -56,11 +56,12 @@ func (t RoundTotal) Rows() int64 {
 
 // RoundEnd is how one round has ended. The folder of its run has the whole Result.
 type RoundEnd struct {
-	Number int64  `json:"number"`
-	RunID  string `json:"run_id"`
-	State  State  `json:"state"`
-	Cause  string `json:"cause,omitempty"`
-	Hint   string `json:"hint,omitempty"`
+	Number int64          `json:"number"`
+	RunID  string         `json:"run_id"`
+	State  State          `json:"state"`
+	Cause  string         `json:"cause,omitempty"`
+	Reason plugins.Reason `json:"reason,omitempty"`
+	Hint   string         `json:"hint,omitempty"`
 	// Advice has the remedies of Hint as data.
 	Advice plugins.Advice `json:"advice,omitzero"`
 	// Facts say more about the cause; see Failure.
@@ -80,7 +81,8 @@ func (r *Rounds) End(result *Result, at time.Time) {
 		r.keepAudit(result.Log)
 		return
 	}
-	r.Last = &RoundEnd{Number: r.Number, RunID: r.RunID, State: result.State, Cause: result.Cause, Hint: result.Hint, Advice: result.Advice, Ended: at.UTC(),
+	r.Last = &RoundEnd{Number: r.Number, RunID: r.RunID, State: result.State, Cause: result.Cause, Reason: result.Reason,
+		Hint: result.Hint, Advice: result.Advice, Ended: at.UTC(),
 		Facts: result.Facts, DurationMillis: result.DurationMillis, Counters: result.Counters, Changes: result.Changes, Log: result.Log,
 		Schema: SchemaReportOf(result).Brief()}
 	failed := slices.DeleteFunc(slices.Clone(result.Tables), func(t TableResult) bool { return t.State != StateFailed })

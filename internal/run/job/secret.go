@@ -2,6 +2,7 @@ package job
 
 import (
 	"cmp"
+	"context"
 	"crypto/aes"
 	"crypto/cipher"
 	"crypto/rand"
@@ -350,6 +351,24 @@ func (s *Spec) EncryptedSecrets() (map[string]string, error) {
 // Renewed returns a copy of an encrypted spec with the given encrypted secrets replaced.
 func (s *Spec) Renewed(secrets map[string]string) (*Spec, error) {
 	return s.rewrite(func(pointer, text string) (string, error) { return cmp.Or(secrets[pointer], text), nil })
+}
+
+// Renewal returns a job in clear with its present passwords. It returns the same job if none has changed.
+type Renewal func(context.Context, *Spec) (*Spec, error)
+
+// WithSecrets is Renewed for a spec whose secrets are in clear. It returns s itself if none has a new value.
+func (s *Spec) WithSecrets(secrets map[string]string) (*Spec, error) {
+	isChanged := false
+	renewed, err := s.rewrite(func(pointer, text string) (string, error) {
+		value := cmp.Or(secrets[pointer], text)
+		isChanged = isChanged || value != text
+		return value, nil
+	})
+	if err != nil || !isChanged {
+		return s, err
+	}
+	renewed.Resolved, renewed.Key = s.Resolved, s.Key
+	return renewed, nil
 }
 
 func newCipher(key []byte) (cipher.AEAD, error) {

@@ -71,6 +71,7 @@ func (d *Dispatcher) look(ctx context.Context, r scheduler.Run) (*client.Run, sc
 		status, err = run.Status(ctx)
 	}
 	if err == nil {
+		offerNewPassword(ctx, r, run, status)
 		return run, outcomeOf(status.Result), nil
 	}
 	switch seen := outcomeOfError(err); {
