@@ -81,8 +81,9 @@ func TestResumeTakesTheNewPasswordOfItsConnection(t *testing.T) {
 func TestFollowerTakesTheNewPasswordOfItsConnection(t *testing.T) {
 	l, copied := newRotatedLogin(t, newTestUI(t)), filepath.Join(t.TempDir(), "copy.db")
 	l.save("", "HUSH-1")
-	j, err := l.client.Load(l.writeJob("a.json", `{"weft": 1, "job": {"setting": {"every": "1s"}, "content": [{`+readsItems+`,
-		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:`+copied+`", "table": "items", "create": "missing", "writeMode": "update"}}}]}}`),
+	j, err := l.client.Load(l.writeJob("a.json", `{"weft": 1, "job": {"setting": {"every": "1s"}, "content": [{
+		"reader": {"connection": "shop", "parameter": {"table": "items", "increColumn": "id"}},
+		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:`+copied+`", "table": "items", "create": "missing"}}}]}}`),
 		client.LoadOptions{})
 	failOn(t, err)
 	run, err := l.client.Start(t.Context(), j, client.StartOptions{})
@@ -90,10 +91,14 @@ func TestFollowerTakesTheNewPasswordOfItsConnection(t *testing.T) {
 	defer run.Kill(t.Context(), "")
 	lastRound := func() string {
 		status, err := run.Status(t.Context())
-		if err != nil || status.Rounds == nil || status.Rounds.Last == nil {
-			return fmt.Sprint(err)
+		failOn(t, err)
+		if status.Result != nil {
+			t.Fatalf("the follower has ended: %s", status.Result.Cause)
 		}
-		return fmt.Sprint(status.Rounds.Last.State, " ", status.Rounds.Last.Reason, " ", status.Rounds.Last.RowsRead)
+		if status.Rounds == nil || status.Rounds.Last == nil {
+			return "no round"
+		}
+		return fmt.Sprint(status.Rounds.Last.State, " ", status.Rounds.Last.Reason)
 	}
 	awaitText(t, lastRound, "SUCCEEDED")
 	l.exec("ALTER USER NAME@'127.0.0.1' IDENTIFIED BY 'HUSH-2'")
@@ -102,9 +107,7 @@ func TestFollowerTakesTheNewPasswordOfItsConnection(t *testing.T) {
 	l.exec("INSERT INTO NAME.items VALUES (2)")
 	l.save("shop", "HUSH-2")
 	awaitText(t, lastRound, "SUCCEEDED")
-	if rows := countRows(t, copied, "SELECT count(*) FROM items"); rows != 2 {
-		t.Errorf("the target has %d rows, want 2", rows)
-	}
+	awaitText(t, func() string { return fmt.Sprint("rows: ", countRows(t, copied, "SELECT count(*) FROM items"), ".") }, "rows: 2.")
 }
 
 func TestStoredPasswordsWorkInACopyOfTheHomeFolder(t *testing.T) {

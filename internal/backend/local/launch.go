@@ -180,10 +180,11 @@ func (p *process) runRounds(ctx context.Context, o am.Options, logFile io.Writer
 	renew := func(ctx context.Context, spec *job.Spec) (*job.Spec, error) {
 		return p.session.WithReread(ctx, spec, files)
 	}
-	loop := rounds.New(rounds.Options{Master: o, Monitor: p.monitoring, Renew: renew, Equip: func(round *am.Options) func() {
+	equip := func(round *am.Options) func() {
 		rounds.TrimLog(logFile, o.Log)
 		return p.equip(round)
-	}})
+	}
+	loop := rounds.New(rounds.Options{Master: o, Monitor: p.monitoring, Equip: equip, Renew: renew, AwaitsPasswords: len(files) > 0})
 	p.master.Store(new(backend.Coordinator(loop)))
 	defer backend.WatchRun(p.stopped, loop, job.Setting{})() // timeout.run limits each round
 	return loop.Run(ctx)

@@ -113,7 +113,8 @@ type coordinator struct {
 func newCoordinator(o am.Options, monitoring monitor.Options, renew job.Renewal) coordinator {
 	if o.Spec.Repeats() {
 		pool := rounds.NewPool(o)
-		loop := rounds.New(rounds.Options{Master: o, Monitor: monitoring, Equip: pool.Equip, Renew: renew})
+		isServed := o.Spec.StartedBy != "" && len(o.Spec.References) > 0 // the server of a team hands new passwords over
+		loop := rounds.New(rounds.Options{Master: o, Monitor: monitoring, Equip: pool.Equip, Renew: renew, AwaitsPasswords: isServed})
 		return coordinator{Coordinator: loop, link: pool,
 			run:    func(ctx context.Context) (*job.Result, error) { return pool.Run(ctx, loop) },
 			report: func(*job.Result) {}} // each round has reported itself

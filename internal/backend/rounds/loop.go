@@ -51,6 +51,8 @@ type Options struct {
 	Equip func(round *am.Options) (done func())
 	// Renew returns the job with its present passwords, or the same job. It is called before each round.
 	Renew job.Renewal
+	// AwaitsPasswords says that Renew gets a changed password without a resume. A refused login then ends no job that has worked.
+	AwaitsPasswords bool
 }
 
 // Loop is one generation of a repeated run. It implements backend.Coordinator.
@@ -204,8 +206,7 @@ func (l *Loop) repeat(ctx context.Context) (*job.Result, error) {
 		l.change(func() { l.state.End(result, time.Now()) })
 		o.Log.Info("round ended", "round", l.state.Number, "state", result.State, "rows", result.RowsWritten, "err", result.Cause)
 		l.hasLoadedFiles = l.hasLoadedFiles || result.Facts.HasLoadedOthers || result.Files != nil && result.Files.Loaded > 0
-		hasNewPassword := result.ExitCode == job.ExitAuth && l.renewPasswords(ctx)
-		if !hasNewPassword && l.needsUser(ctx, result) {
+		if l.needsUser(ctx, result) {
 			return result, nil
 		}
 		if result.State == job.StateSucceeded || result.Log.HasStoppedTables() {
@@ -224,18 +225,15 @@ func (l *Loop) repeat(ctx context.Context) (*job.Result, error) {
 	return backend.KilledEarly(o.Run, o.Spec.Name, context.Cause(l.alive).Error()), nil
 }
 
-// renewPasswords reports whether the job has got a new password.
-func (l *Loop) renewPasswords(ctx context.Context) bool {
+// renewPasswords gives the next round the present passwords.
+func (l *Loop) renewPasswords(ctx context.Context) {
 	renewed, err := l.o.Renew(ctx, l.o.Master.Spec)
 	if err != nil {
 		l.o.Master.Log.Warn("the round keeps the earlier passwords", "err", err)
+	} else if renewed != l.o.Master.Spec {
+		l.o.Master.Log.Info("the run has a new password")
+		l.change(func() { l.o.Master.Spec = renewed })
 	}
-	if err != nil || renewed == l.o.Master.Spec {
-		return false
-	}
-	l.o.Master.Log.Info("the run has a new password")
-	l.change(func() { l.o.Master.Spec = renewed })
-	return true
 }
 
 // counterGrace is how long a stopped follower may take to end its round and to set the counters of its target.
@@ -257,6 +255,9 @@ func (l *Loop) needsUser(ctx context.Context, r *job.Result) bool {
 		r.Reason == job.ReasonErrorLimit || r.Reason == job.ReasonCheckpoint || r.Reason == plugins.ReasonSnapshotLost
 	if !isLasting || l.state.LastSuccess.IsZero() && !l.hasLoadedFiles {
 		return isLasting
+	}
+	if r.Reason == plugins.ReasonAuth && l.o.AwaitsPasswords {
+		return false
 	}
 	resumes, err := l.mustResume(ctx, l.state)
 	return resumes && err == nil
