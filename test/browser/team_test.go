@@ -312,11 +312,13 @@ func TestFollowerOfATeamOnYARNTakesANewPassword(t *testing.T) {
 	operator.Go("/job?file=mirror.json")
 	operator.Click("#submit-now")
 	m.await("the first round", func() bool { return m.hasRows("mirror", 6000) })
+	execute("INSERT INTO rotated_shop.orders VALUES (-1, NULL)")
+	m.await("a later round", func() bool { return m.hasRows("mirror", 6001) }) // a follower that has never worked ends at a refusal
 	execute("ALTER USER rotated@'127.0.0.1' IDENTIFIED BY 'the-second-password'")
 	execute("KILL USER rotated")
 	execute("INSERT INTO rotated_shop.orders VALUES (0, NULL)")
 	m.write("password", "the-second-password")
-	m.await("a round with the new password", func() bool { return m.hasRows("mirror", 6001) })
+	m.await("a round with the new password", func() bool { return m.hasRows("mirror", 6002) })
 	operator.Click("#kill")
 	m.await("the end of the follower", func() bool { return strings.Contains(m.stored("runs"), `"state": "killed"`) })
 }
