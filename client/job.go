@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
@@ -95,7 +96,7 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 		return nil, publicError(errcode.New(errcode.Usage, "--dialect "+string(o.Dialect), errors.New("want native, flinkx or datax")), nil)
 	}
 	how := jobfile.Options{Params: o.Params, Registry: c.registry, Site: c.config.Site, Strict: o.Strict, Poll: o.Poll, MayPoll: o.MayPoll,
-		Getenv: c.config.Getenv, Dialect: o.Dialect, IsScheduled: o.isScheduled}
+		Getenv: c.config.Getenv, Dialect: o.Dialect, IsScheduled: o.isScheduled, CheckTimes: scheduler.CheckTimes}
 	j := &Job{secrets: maps.Clone(o.Secrets), mayBeCut: o.MayBeCut}
 	how.UsesClock = &j.usesClock
 	how.ClockDates = &j.clockDates

@@ -55,6 +55,9 @@ type Schedule struct {
 	At        string    `json:"at"`
 	// Zone is set for Server.
 	Zone string `json:"zone,omitempty"`
+	// After names the job files that must succeed first. InFile says that the job file has the schedule. Only Server has them.
+	After  []string `json:"after,omitempty"`
+	InFile bool     `json:"in_file,omitempty"`
 	// File is the job file of an installed schedule, as its scheduler quotes it.
 	File string `json:"file,omitempty"`
 	// Next is the next start; zero if it is unknown.
@@ -198,6 +201,9 @@ func (c *Client) InstallSchedule(ctx context.Context, file string, o ScheduleOpt
 	if o.Scheduler == CronJob {
 		return nil, usageError("schedule "+file, "print it, and pass it to kubectl apply -f -", "weft does not install a CronJob")
 	}
+	if err := refuseScheduleInFile(file, `change "schedule" in that file`); err != nil {
+		return nil, err
+	}
 	s, entry, err := c.planSchedule(file, o)
 	if err != nil {
 		return nil, err
@@ -231,6 +237,13 @@ func (c *Client) RemoveSchedule(ctx context.Context, file string) (removed bool,
 		return false, err
 	}
 	defer lock.Close()
+	if refusal := refuseScheduleInFile(file, `remove "at" and "after" from its "schedule"`); refusal != nil {
+		removed, err = c.removeSchedule(ctx, name, "") // cron or systemd may still have an earlier entry
+		if err == nil && !removed {
+			err = refusal
+		}
+		return removed, err
+	}
 	wasOnServer, err := setServerSchedule(file, nil)
 	if err != nil {
 		return false, err
@@ -293,6 +306,9 @@ func (c *Client) BeginScheduled(ctx context.Context, file string) (end func(), e
 	defer func() { err = publicError(err, nil) }()
 	_, name, err := scheduledFile(file)
 	if err != nil {
+		return nil, err
+	}
+	if err := refuseScheduleInFile(file, "weft schedule "+job.ShellWord(file)+" --remove removes its entry from cron or systemd"); err != nil {
 		return nil, err
 	}
 	lock, err := lockFolder(ctx, filepath.Join(c.schedulesDir(), name+".lock"))

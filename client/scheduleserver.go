@@ -3,10 +3,18 @@ package client
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/ui/schedule"
 )
 
 // The server of a team reads its schedules from a file in its job folder. So they can also be changed while it is down.
@@ -43,6 +51,8 @@ func describeServerEntry(s *Schedule, file string, entry *scheduler.Schedule) {
 	s.Zone = entry.Zone
 	s.Next = entry.Next(time.Now())
 	s.Text = fmt.Sprintf("%s %s %s\n", s.At, entry.Zone, file)
+	s.After = entry.After
+	s.InFile = entry.InFile
 }
 
 // findServerSchedule returns nil if the server of a team has no schedule for a job file.
@@ -56,12 +66,59 @@ func (c *Client) findServerSchedule(file, name string) (*Schedule, error) {
 	if entry == nil {
 		return nil, err
 	}
+	return c.scheduleOfEntry(file, name, entry)
+}
+
+func (c *Client) scheduleOfEntry(file, name string, entry *scheduler.Schedule) (*Schedule, error) {
 	if err := entry.Parse(); err != nil {
 		return nil, err
 	}
 	s := c.newSchedule(Server, name, entry.At)
 	describeServerEntry(s, file, entry)
 	return s, nil
+}
+
+// serverSchedules returns the schedules of the team whose job folder is dir, or has dir in it. It is empty without a team.
+func (c *Client) serverSchedules(dir string) (list []Schedule, _ error) {
+	folder, _, isFound := team.FolderOf(filepath.Join(dir, "job"))
+	if !isFound {
+		return nil, nil
+	}
+	all, err := folder.Schedules()
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		file := filepath.Join(folder.Jobs, name)
+		if !strings.HasPrefix(file, strings.TrimSuffix(dir, "/")+"/") {
+			continue
+		}
+		s, err := c.scheduleOfEntry(file, schedule.NameOf(file), all[name])
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, *s)
+	}
+	return list, nil
+}
+
+// refuseScheduleInFile returns an error if the server of a team takes the schedule from the job file.
+func refuseScheduleInFile(file, hint string) error {
+	file, _, err := scheduledFile(file)
+	if err != nil {
+		return err
+	}
+	if _, _, isFound := team.FolderOf(file); !isFound {
+		return nil
+	}
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() { // a pipe cannot be read again
+		return nil
+	}
+	text, _ := diag.ReadAtMost(file, diag.MaxFileBytes)
+	if s, _ := jobfile.ReadSchedule(file, text, nil); !s.HasStarts() { // whoever loads the file reports its mistakes
+		return nil
+	}
+	return usageError("schedule "+file, hint, "the job file has its own schedule, which the server of its team follows")
 }
 
 // setServerSchedule removes the schedule if entry is nil. It reports whether the file had one.

@@ -3,26 +3,20 @@ package web
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/jobfile"
-	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/client/internal/team"
 )
 
 func jobListRoutes() []route {
 	return []route{{"GET /jobs", viewers, shows, (*call).jobList}}
 }
 
-// The search for job files has limits, because the job folder may be a whole home folder.
 const (
-	deepestFolder = 4
-	mostEntries   = 100_000
 	recentRuns    = 8
 	somePositions = 20
 )
@@ -55,29 +49,13 @@ func (s *Server) jobFiles() listed[listedFile] {
 
 // readJobFiles walks through the job folder. before is the known of an earlier call, or nil.
 func (s *Server) readJobFiles(ctx context.Context, before map[string]listedFile) (jobs []listedFile, known map[string]listedFile, err error) {
-	known, entries := map[string]listedFile{}, 0
-	err = fs.WalkDir(s.jobs.FS(), ".", func(name string, entry fs.DirEntry, err error) error {
-		switch entries++; {
-		case name == "." || ctx.Err() != nil:
-			return cmp.Or(err, ctx.Err())
-		case entries > mostEntries:
-			return tooManyFiles()
-		case entry.IsDir() && (err != nil || entry.Name()[0] == '.' || strings.Count(name, "/") >= deepestFolder):
-			return fs.SkipDir
-		case entry.Name()[0] != '.' && jobfile.HasExtension(name):
-			if known[name] = s.listFile(name, before[name]); known[name].JobSummary != nil {
-				jobs = append(jobs, known[name])
-			}
+	known = map[string]listedFile{}
+	err = team.WalkJobFiles(ctx, s.jobs.FS(), func(name string) {
+		if known[name] = s.listFile(name, before[name]); known[name].JobSummary != nil {
+			jobs = append(jobs, known[name])
 		}
-		return nil
 	})
 	return jobs, known, err
-}
-
-func tooManyFiles() error {
-	problem := errcode.New(errcode.Usage, "list the jobs", fmt.Errorf("the job folder has more than %d files", mostEntries))
-	problem.Hint = "start weft ui in a folder that has only jobs"
-	return problem
 }
 
 // listFile reads a file, unless it is unchanged. A link that leaves the folder is no job.

@@ -23,7 +23,7 @@ import (
 // Options says how a job file is read. The zero value reads it without
 // looking into the plugins' settings.
 type Options struct {
-	// Params are the values of variables, by name; see ParseParams.
+	// Params are the values of variables, by name; see ParseParams. They override those of the file's schedule.
 	Params map[string]string
 	// Now is the time for ${today}, ${now} and ${yesterday}; zero means the current time.
 	Now time.Time
@@ -35,6 +35,8 @@ type Options struct {
 	ClockDates *[]string
 	// IsScheduled says that Params hold for all starts of a schedule. No hint then suggests a fixed date.
 	IsScheduled bool
+	// CheckTimes, if not nil, checks the times of the file's schedule.
+	CheckTimes func(string) error
 	// Registry finds the plugins; nil leaves names and settings unchecked.
 	Registry *plugins.Registry
 	// Site holds the site's settings; nil is weft's own defaults.
@@ -100,6 +102,7 @@ func Parse(file string, text []byte, o Options) (*job.Spec, []diag.Diagnostic) {
 		l.fail(diag.Begin(raw), diag.CodeValue, "weft", "a job in YAML needs the key weft", "add the line weft: 1")
 		return l.finish()
 	}
+	l.takeSchedule(raw)
 	l.detection = l.detect(raw)
 	l.Dialect = l.detection.dialect
 	l.expand(raw)
@@ -139,6 +142,7 @@ type loader struct {
 	issues       []diag.Issue
 	remarks      []diag.Issue              // about a guessed dialect, and about dates that do not follow the rounds
 	hasDates     bool                      // of the clock
+	schedule     *jsontree.Node            // in the unexpanded text; nil without
 	core         *jsontree.Node            // settings of DataX's engine; nil without
 	configs      map[string]reflect.Type   // of "reader" and "writer"
 	parameters   map[string]*jsontree.Node // of "reader" and "writer"
@@ -162,7 +166,7 @@ func (l *loader) setDefaults() {
 // expand replaces the variables. Unlike later steps, it reports positions in the original text.
 func (l *loader) expand(raw *jsontree.Node) {
 	e := &expansion{text: l.origin.Text, dialect: l.Dialect, params: l.Params, now: l.Now.In(l.zone(raw)), dayZone: l.DayZone,
-		isScheduled: l.IsScheduled, marked: l.marked}
+		isScheduled: l.IsScheduled, marked: l.marked, verbatim: l.schedule}
 	if content := contentOf(raw); isBinlogJob(content, l.Dialect) {
 		e.template = content.At("writer.parameter.analyticalRules")
 	}

@@ -38,7 +38,7 @@ func Schema(list []plugins.Plugin) map[string]any {
 		"content": schema{"description": "One reader and one writer.", "type": "array", "minItems": 1, "maxItems": 1, "items": content},
 		"setting": withKeys(schema{"description": "How the job runs.", "type": []string{"object", "null"}}, jsonconfig.Describe(defaultShape())),
 	}, "content")
-	native := closed(schema{"$schema": true, "weft": true, "name": true, "description": true, "job": job})
+	native := closed(schema{"$schema": true, "weft": true, "name": true, "description": true, scheduleKey: true, "job": job})
 	native["patternProperties"] = schema{"^(core|entry)$": true}
 	return schema{
 		"$schema": "http://json-schema.org/draft-07/schema#", "title": "weft job", "definitions": definitions,
@@ -49,7 +49,9 @@ func Schema(list []plugins.Plugin) map[string]any {
 			"weft":        schema{"description": "Makes this a native job. Without it weft follows the rules of FlinkX or DataX.", "anyOf": []any{schema{"const": 1}, schema{"type": "string", "pattern": "^1$|" + variablePattern}}},
 			"name":        schema{"description": "The name of the job. Default: the file name without its extension.", "type": "string", "minLength": 1},
 			"description": schema{"description": "A note for people. It has no effect."},
-			"job":         schema{"description": "What the job reads and writes, and how it runs.", "type": "object", "required": []string{"content"}},
+			scheduleKey: withKeys(schema{"description": "When the server of a team starts the job, and the values of its variables.",
+				"type": []string{"object", "null"}}, jsonconfig.Describe(&Schedule{})),
+			"job": schema{"description": "What the job reads and writes, and how it runs.", "type": "object", "required": []string{"content"}},
 		},
 		"if": schema{"required": []string{"weft"}}, "then": native,
 	}

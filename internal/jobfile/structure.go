@@ -74,7 +74,7 @@ func (l *loader) isObject(n *jsontree.Node, key, what string) bool {
 }
 
 func (l *loader) topLevel(root *jsontree.Node) {
-	known := []string{"weft", "$schema", "name", "description", "job", "core"}
+	known := []string{"weft", "$schema", "name", "description", "job", "core", scheduleKey}
 	for i := range root.Members {
 		m := &root.Members[i]
 		switch m.Key {
@@ -85,6 +85,8 @@ func (l *loader) topLevel(root *jsontree.Node) {
 			}
 		case "name":
 			l.name(m)
+		case scheduleKey:
+			l.checkSchedule(m.Value)
 		case "core":
 			l.core = m.Value
 			l.note(diag.KeyPlace(m), diag.CodeIgnored, plugins.Note, "core", `"core" has no effect, except for the speed of a channel`, "these are settings of DataX's engine")

@@ -48,6 +48,8 @@ type expansion struct {
 	marked *[]job.DatePart
 	// template is a string in which names without a value stay; nil if there is none.
 	template *jsontree.Node
+	// verbatim is a value in which nothing is replaced; nil if there is none.
+	verbatim *jsontree.Node
 
 	out      []byte
 	segments []diag.Segment
@@ -156,6 +158,7 @@ var dataxName = lazyregexp.New(`^\$([A-Za-z_]\w*)`)
 func (e *expansion) dollar(at, state int) int {
 	rest := e.text[at:]
 	switch {
+	case e.verbatim != nil && e.verbatim.Start <= at && at < e.verbatim.End:
 	case bytes.HasPrefix(rest, []byte("$${")):
 		e.replace(at, 3, "${")
 		return at + 3

@@ -11,18 +11,27 @@ func (f Folder) Schedules() (map[string]*scheduler.Schedule, error) {
 
 // SetSchedule stores the schedule of a job file, or removes it if s is nil. It reports whether the file had one.
 func (f Folder) SetSchedule(file string, s *scheduler.Schedule) (hadOne bool, _ error) {
-	err := Update(f.Path(schedulesName), func(all *map[string]*scheduler.Schedule) error {
+	err := f.ChangeSchedules(func(all map[string]*scheduler.Schedule) map[string]*scheduler.Schedule {
+		hadOne = all[file] != nil
+		return map[string]*scheduler.Schedule{file: s}
+	})
+	return hadOne, err
+}
+
+// ChangeSchedules stores the schedules that changesOf returns for the stored ones. A nil schedule removes that of its file.
+func (f Folder) ChangeSchedules(changesOf func(all map[string]*scheduler.Schedule) map[string]*scheduler.Schedule) error {
+	return Update(f.Path(schedulesName), func(all *map[string]*scheduler.Schedule) error {
 		if *all == nil {
 			*all = map[string]*scheduler.Schedule{}
 		}
-		earlier := (*all)[file]
-		hadOne = earlier != nil
-		delete(*all, file)
-		if s != nil {
-			s.Replace(earlier)
-			(*all)[file] = s
+		for file, s := range changesOf(*all) {
+			earlier := (*all)[file]
+			delete(*all, file)
+			if s != nil {
+				s.Replace(earlier)
+				(*all)[file] = s
+			}
 		}
 		return nil
 	})
-	return hadOne, err
 }

@@ -41,6 +41,7 @@ type Dispatcher struct {
 	// reading is held while schedules and job files are read. described has the files as they were then.
 	reading   sync.Mutex
 	described map[string]fileStamp
+	inFiles   fileSchedules
 
 	mu      sync.Mutex
 	machine *scheduler.Machine
@@ -125,11 +126,11 @@ func (d *Dispatcher) Run(ctx context.Context, report func(error)) {
 }
 
 func (d *Dispatcher) step() []scheduler.Action {
-	err := d.ReadSchedules()
+	err := errors.Join(d.readSchedules(false), d.walkError())
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.machine.Advance(now())
-	d.problem = errors.Join(err, d.store())
+	d.problem = errors.Join(err, d.store(), d.machine.Faults())
 	return d.machine.Actions(now())
 }
 
@@ -163,14 +164,18 @@ func (d *Dispatcher) store() error {
 	})
 }
 
-// ReadSchedules tells the machine what has changed in the schedules and in their job files. Run calls it each second.
-func (d *Dispatcher) ReadSchedules() error {
+// ReadSchedules tells the machine what has changed in the schedules and in their job files.
+func (d *Dispatcher) ReadSchedules() error { return d.readSchedules(true) }
+
+// readSchedules searches the job folder only now and then, unless mustWalk is set. Run calls it each second.
+func (d *Dispatcher) readSchedules(mustWalk bool) error {
 	d.reading.Lock()
 	defer d.reading.Unlock()
 	schedules, err := d.o.Folder.Schedules()
 	if err != nil {
 		return err
 	}
+	schedules, faults, err := d.takeFromFiles(schedules, mustWalk)
 	facts := map[string]scheduler.Facts{}
 	for file, s := range schedules {
 		if found, isNew := d.describe(file, s); isNew {
@@ -183,9 +188,11 @@ func (d *Dispatcher) ReadSchedules() error {
 		d.machine.SetFacts(file, found)
 	}
 	files := slices.AppendSeq(d.machine.Files(), maps.Keys(schedules))
+	files = slices.AppendSeq(files, maps.Keys(faults))
 	slices.Sort(files)
 	for _, file := range slices.Compact(files) {
 		err = errors.Join(err, d.machine.SetSchedule(now(), file, schedules[file]))
+		d.machine.SetFault(file, faults[file])
 	}
 	return err
 }

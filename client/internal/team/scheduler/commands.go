@@ -5,6 +5,10 @@ import "time"
 // Pause keeps the planned runs of a job from starting. With an empty name it ends the pause, which then counts as an outage.
 func (m *Machine) Pause(now time.Time, file, by string) {
 	j := m.change(file)
+	if by == "" && j.IsNew {
+		m.plan(j, now)
+		j.IsNew = false
+	}
 	j.PausedBy = by
 	for _, r := range j.Runs {
 		if r.State == Waiting && r.Due.Before(now) { // the pause does not make it late

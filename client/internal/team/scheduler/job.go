@@ -14,6 +14,13 @@ type Job struct {
 	Next time.Time `json:"next,omitzero"`
 	// PausedBy names who has paused the schedule; "" while it is active.
 	PausedBy string `json:"paused_by,omitempty"`
+	// IsNew says that the schedule has been paused since it began. Another tool may still load its days, so the planned
+	// times of that pause get no runs.
+	IsNew bool `json:"new,omitempty"`
+	// First is the first time that the schedule has planned. It is zero in the state of release 0.8.0.
+	First time.Time `json:"first,omitzero"`
+	// Fault says why the server has not taken over the schedule in the job file.
+	Fault string `json:"-"`
 	Facts
 	// Runs are in the order in which they were added.
 	Runs []*Run `json:"runs"`

@@ -32,6 +32,7 @@ func (m *Machine) SetSchedule(now time.Time, file string, s *Schedule) error {
 		j.Schedule = nil
 		j.Next = time.Time{}
 		j.PausedBy = ""
+		j.IsNew = false
 		return nil
 	}
 	if err := s.Parse(); err != nil {
@@ -53,12 +54,50 @@ func (m *Machine) SetSchedule(now time.Time, file string, s *Schedule) error {
 	}
 	j.Schedule = s
 	j.Next = next
+	if old == nil {
+		j.First = next
+		j.IsNew = s.Paused
+	}
+	switch wasPaused := old != nil && old.Paused; {
+	case s.Paused && !wasPaused && j.PausedBy == "":
+		m.Pause(now, file, ByJobFile)
+	case !s.Paused && j.PausedBy == ByJobFile:
+		m.Pause(now, file, "")
+	}
 	return nil
+}
+
+// ByJobFile is the Job.PausedBy of a schedule that its job file has paused. No account can have that name.
+const ByJobFile = "(job file)"
+
+// Faults returns an error with each Job.Fault; nil if there is none.
+func (m *Machine) Faults() (all error) {
+	for _, file := range m.Files() {
+		if fault := m.jobs[file].Fault; fault != "" {
+			all = errors.Join(all, errors.New(fault))
+		}
+	}
+	return all
+}
+
+// SetFault sets Job.Fault.
+func (m *Machine) SetFault(file, fault string) {
+	if m.jobs[file] == nil && fault != "" {
+		m.change(file)
+	}
+	if j := m.jobs[file]; j != nil {
+		j.Fault = fault
+	}
 }
 
 // plan adds a run for each planned time up to now.
 func (m *Machine) plan(j *Job, now time.Time) {
 	s := j.Schedule
+	if j.IsNew && !j.Next.After(now) {
+		m.change(j.File)
+		j.Next = s.Next(now)
+		j.First = j.Next
+	}
 	for s != nil && !j.Next.After(now) && j.count(Waiting) < maxWaiting {
 		m.change(j.File)
 		planned := j.Next

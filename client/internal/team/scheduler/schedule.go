@@ -24,6 +24,14 @@ type Schedule struct {
 	Params  map[string]string `json:"params,omitempty"`
 	Dialect plugins.Dialect   `json:"dialect,omitempty"`
 	Strict  bool              `json:"strict,omitempty"`
+	// After names the job files whose runs of the same date must succeed first. See after.go.
+	After []string `json:"after,omitempty"`
+	// InFile says that this is a copy of the schedule in the job file. The file then has the parameters.
+	InFile bool `json:"in_file,omitempty"`
+	// HasTimesOfParent says that At and Zone are those of the first job in After.
+	HasTimesOfParent bool `json:"times_of_parent,omitempty"`
+	// Paused is the value of that key in the job file. Job.PausedBy says whether the schedule is paused now.
+	Paused bool `json:"paused,omitempty"`
 	// Earlier is the schedule that this one has replaced. A server that was down has not seen it.
 	Earlier *Schedule `json:"earlier,omitempty"`
 
@@ -40,6 +48,12 @@ func (s *Schedule) Parse() (err error) {
 		return errors.New("the schedule has no time zone")
 	}
 	s.zone, err = time.LoadLocation(s.Zone)
+	return err
+}
+
+// CheckTimes returns an error if a text cannot be the At of a schedule.
+func CheckTimes(at string) error {
+	_, err := schedule.ParseTimes(at)
 	return err
 }
 
