@@ -223,6 +223,21 @@ func (d *Dispatcher) Reserve(file, id string, connections []string) (release fun
 	}, nil
 }
 
+// Claim is scheduler.Machine.Claim.
+func (d *Dispatcher) Claim(file string) (release func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	free := d.machine.Claim(file)
+	if free == nil {
+		return nil
+	}
+	return func() {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		free()
+	}
+}
+
 // Job returns a copy of the state of a job file.
 func (d *Dispatcher) Job(file string) *scheduler.Job {
 	d.mu.Lock()

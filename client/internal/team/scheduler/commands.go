@@ -11,6 +11,7 @@ func (m *Machine) Pause(now time.Time, file, by string) {
 	}
 	j.PausedBy = by
 	for _, r := range j.Runs {
+		r.IsWanted = r.IsWanted && by == ""
 		if r.State == Waiting && r.Due.Before(now) { // the pause does not make it late
 			r.Due = now
 		}

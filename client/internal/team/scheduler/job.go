@@ -104,9 +104,15 @@ type Run struct {
 	Cause string `json:"cause,omitempty"`
 	// Unsent is the notice that is due.
 	Unsent Notice `json:"unsent,omitempty"`
+	// IsWanted says that a person has asked for the run with Run now. A pause that has begun before does not hold it.
+	IsWanted bool `json:"wanted,omitempty"`
+	// Waits has the parents that hold a waiting run back. It is replaced, and never changed.
+	Waits []Wait `json:"-"`
 
-	isBusy bool      // the caller has not answered an action yet
-	looked time.Time // when the caller has last answered
+	spans  map[schedulePair]span // only the machine uses it
+	held   time.Time             // when the run has last waited for a parent that goes on by itself
+	isBusy bool                  // the caller has not answered an action yet
+	looked time.Time             // when the caller has last answered
 }
 
 // Notice is a failure that the run cannot report by itself.
@@ -141,6 +147,9 @@ func (j *Job) count(state State) (n int) {
 	}
 	return n
 }
+
+// holdsByPause reports whether the pause of the job keeps a waiting run from starting.
+func (j *Job) holdsByPause(r *Run) bool { return j.PausedBy != "" && r.Kind.IsPlanned() && !r.IsWanted }
 
 // IsOwed reports whether the rows of a planned time are missing, and no later run brings them.
 func (j *Job) IsOwed(r *Run) bool {

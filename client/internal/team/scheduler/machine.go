@@ -24,11 +24,13 @@ type Machine struct {
 	unstored map[string]bool
 	// reserved has the jobs that people are starting.
 	reserved map[*Job]bool
+	// claimed has the files for which Claim has not been released.
+	claimed map[string]bool
 }
 
 // New returns a machine that continues with the stored jobs. Their schedules must be parsed.
 func New(c Config, stored []*Job) *Machine {
-	m := &Machine{config: c, jobs: map[string]*Job{}, unstored: map[string]bool{}, reserved: map[*Job]bool{}}
+	m := &Machine{config: c, jobs: map[string]*Job{}, unstored: map[string]bool{}, reserved: map[*Job]bool{}, claimed: map[string]bool{}}
 	for _, j := range stored {
 		m.jobs[j.File] = j
 	}
@@ -102,6 +104,10 @@ func (m *Machine) Advance(now time.Time) {
 		if j.PausedBy == "" {
 			m.plan(j, now)
 		}
+	}
+	for _, file := range m.Files() {
+		j := m.jobs[file]
+		m.findWaits(j, now)
 		for _, r := range j.readyRuns(now) {
 			ready = append(ready, candidate{j, r})
 		}
@@ -116,6 +122,9 @@ func (m *Machine) Advance(now time.Time) {
 			used.add(c.job)
 		}
 		m.setState(c.job, c.run, Starting, now)
+		if c.job.IgnoresDate && c.run.Kind == Scheduled {
+			m.skipOvertaken(c.job, c.run, now)
+		}
 	}
 	for _, j := range m.jobs {
 		m.markLate(j, now)
@@ -123,18 +132,19 @@ func (m *Machine) Advance(now time.Time) {
 }
 
 // readyRuns returns the runs of a job that may start. The planned ones keep their order, so a retry holds the later ones back.
+// A run that waits for a parent holds no other back, as a failed run does not.
 func (j *Job) readyRuns(now time.Time) (ready []*Run) {
 	var first *Run
 	for _, r := range j.Runs {
 		switch {
-		case r.State != Waiting:
+		case r.State != Waiting, len(r.Waits) > 0, j.holdsByPause(r):
 		case !r.Kind.IsPlanned():
 			ready = append(ready, r)
 		case first == nil || compareUrgency(r, first) < 0:
 			first = r
 		}
 	}
-	if first != nil && j.PausedBy == "" {
+	if first != nil {
 		ready = append(ready, first)
 	}
 	return slices.DeleteFunc(ready, func(r *Run) bool { return r.Due.After(now) })
@@ -153,7 +163,8 @@ func compareUrgency(a, b *Run) int {
 
 func (m *Machine) markLate(j *Job, now time.Time) {
 	for _, r := range j.Runs {
-		if r.Kind == Scheduled && r.State == Waiting && !r.IsLate && j.PausedBy == "" && now.Sub(r.Due) > m.config.LateAfter {
+		isOverdue := min(now.Sub(r.Due), now.Sub(r.held)) > m.config.LateAfter
+		if r.Kind == Scheduled && r.State == Waiting && !r.IsLate && j.PausedBy == "" && isOverdue {
 			m.change(j.File)
 			r.IsLate = true
 			r.Unsent = NotStarted
@@ -165,6 +176,7 @@ func (m *Machine) setState(j *Job, r *Run, state State, now time.Time) {
 	m.change(j.File)
 	r.State = state
 	r.Changed = now
+	r.Waits, r.spans = nil, nil
 	if state.IsFinal() {
 		j.forgetOldRuns(now)
 	}

@@ -364,3 +364,37 @@ func TestBackFillEndsThePauseBeforeARetry(t *testing.T) {
 	w.runFor(3 * time.Minute)
 	w.want(&w.started, "a-at-20260301")
 }
+
+func TestScheduleThatBeginsPausedMakesUpNoDay(t *testing.T) {
+	w := newWorld(t, "2026-03-01 00:00")
+	set := func(isPaused bool) {
+		w.must(w.SetSchedule(w.now, "a", &Schedule{At: "0 2 * * *", Zone: "UTC", Since: w.now, InFile: true, Paused: isPaused}))
+	}
+	set(true)
+	w.runFor(2 * day)
+	w.restart(0)
+	w.Pause(w.now, "a", "")
+	w.runFor(day)
+	set(true) // another key has changed
+	w.runFor(day)
+	w.want(&w.started, "a-at-20260303 a-at-20260304")
+
+	set(false)
+	w.runFor(time.Minute)
+	set(true)
+	w.runFor(day)
+	w.want(&w.started, "")
+	set(false)
+	w.runFor(time.Hour)
+	w.want(&w.started, "a-at-20260305")
+}
+
+func TestRunLatestInAPause(t *testing.T) {
+	w := newWorld(t, "2026-03-01 00:00")
+	w.schedule("a", "0 2 * * *", "UTC")
+	w.Pause(w.now, "a", "ada")
+	w.runFor(2 * day)
+	w.RunLatest(w.now, "a", "ada")
+	w.runFor(day)
+	w.want(&w.started, "a-at-20260301 a-at-20260302")
+}

@@ -58,3 +58,13 @@ func (m *Machine) Reserve(file, id string, connections []string) (release func()
 	m.reserved[place] = true
 	return func() { delete(m.reserved, place) }, nil
 }
+
+// Claim lets one person start a job that has no active run, until the caller calls release. It returns nil if the job is
+// active, or if somebody is starting it. Followers do not count.
+func (m *Machine) Claim(file string) (release func()) {
+	if m.claimed[file] || m.usedPlaces().jobs[file] {
+		return nil
+	}
+	m.claimed[file] = true
+	return func() { delete(m.claimed, file) }
+}

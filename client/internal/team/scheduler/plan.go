@@ -115,9 +115,15 @@ func (m *Machine) plan(j *Job, now time.Time) {
 }
 
 // takePlaceOfWaiting skips the runs whose work a new one does. A run that has begun must be completed first.
+// A job with parents keeps its oldest run that can still start. Otherwise it would never run behind a slow parent.
 func (m *Machine) takePlaceOfWaiting(j *Job, next *Run, now time.Time) {
+	keepsOne := len(j.Schedule.After) > 0
 	for _, old := range j.Runs {
 		if old.Kind != Scheduled || old.State != Waiting || old.HasBegun {
+			continue
+		}
+		if keepsOne && old.Failures == 0 && !old.NeedsPerson() {
+			keepsOne = false
 			continue
 		}
 		if old.Failures > 0 {
@@ -126,7 +132,17 @@ func (m *Machine) takePlaceOfWaiting(j *Job, next *Run, now time.Time) {
 		}
 		next.Due = old.Due // so a job behind a hanging run still becomes late
 		next.IsLate = old.IsLate
+		next.held = old.held
 		m.setState(j, old, Skipped, now)
+	}
+}
+
+// skipOvertaken ends the earlier runs that still wait for a parent, because the run that starts does their work.
+func (m *Machine) skipOvertaken(j *Job, started *Run, now time.Time) {
+	for _, old := range j.Runs {
+		if old.Kind == Scheduled && len(old.Waits) > 0 && !old.HasBegun && old.Planned.Before(started.Planned) {
+			m.cancel(j, old, now)
+		}
 	}
 }
 
@@ -214,6 +230,7 @@ func (m *Machine) repeatOwed(j *Job, days Days, now time.Time) (int, error) {
 }
 
 // RunLatest loads the latest planned time of a job unless that has succeeded, and ends the pauses before its retries.
+// In a pause it first starts the missed times, because an old day must not follow a newer one.
 // It reports whether the job then has a run that has not ended.
 func (m *Machine) RunLatest(now time.Time, file, by string) bool {
 	j := m.change(file)
@@ -221,10 +238,15 @@ func (m *Machine) RunLatest(now time.Time, file, by string) bool {
 		return false
 	}
 	m.plan(j, now)
-	if r := j.backFillOf(j.Schedule.last(now), Days{By: by}, now); r != nil {
+	latest := j.Schedule.last(now)
+	if r := j.backFillOf(latest, Days{By: by}, now); r != nil {
 		j.put(r)
 	}
+	latestID := j.Schedule.runID(j.File, latest)
 	for _, r := range j.Runs {
+		if !r.State.IsFinal() && (r.Kind == Scheduled || r.ID == latestID) {
+			r.IsWanted = true
+		}
 		if r.State == Waiting && r.Due.After(now) {
 			r.Due = now
 		}
