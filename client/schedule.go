@@ -58,6 +58,8 @@ type Schedule struct {
 	// After names the job files that must succeed first. InFile says that the job file has the schedule. Only Server has them.
 	After  []string `json:"after,omitempty"`
 	InFile bool     `json:"in_file,omitempty"`
+	// PausedBy names who has paused a schedule of Server. Next is zero then.
+	PausedBy string `json:"paused_by,omitempty"`
 	// File is the job file of an installed schedule, as its scheduler quotes it.
 	File string `json:"file,omitempty"`
 	// Next is the next start; zero if it is unknown.

@@ -3,18 +3,13 @@ package client
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"os"
-	"path/filepath"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
-	"github.com/weft-hadoop/weft/internal/ui/schedule"
 )
 
 // The server of a team reads its schedules from a file in its job folder. So they can also be changed while it is down.
@@ -66,40 +61,17 @@ func (c *Client) findServerSchedule(file, name string) (*Schedule, error) {
 	if entry == nil {
 		return nil, err
 	}
-	return c.scheduleOfEntry(file, name, entry)
-}
-
-func (c *Client) scheduleOfEntry(file, name string, entry *scheduler.Schedule) (*Schedule, error) {
 	if err := entry.Parse(); err != nil {
 		return nil, err
 	}
 	s := c.newSchedule(Server, name, entry.At)
 	describeServerEntry(s, file, entry)
-	return s, nil
-}
-
-// serverSchedules returns the schedules of the team whose job folder is dir, or has dir in it. It is empty without a team.
-func (c *Client) serverSchedules(dir string) (list []Schedule, _ error) {
-	folder, _, isFound := team.FolderOf(filepath.Join(dir, "job"))
-	if !isFound {
-		return nil, nil
+	state, err := folder.StoredJob(inFolder)
+	s.PausedBy = state.PausedBy
+	if s.PausedBy != "" {
+		s.Next = time.Time{}
 	}
-	all, err := folder.Schedules()
-	if err != nil {
-		return nil, err
-	}
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		file := filepath.Join(folder.Jobs, name)
-		if !strings.HasPrefix(file, strings.TrimSuffix(dir, "/")+"/") {
-			continue
-		}
-		s, err := c.scheduleOfEntry(file, schedule.NameOf(file), all[name])
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, *s)
-	}
-	return list, nil
+	return s, err
 }
 
 // refuseScheduleInFile returns an error if the server of a team takes the schedule from the job file.

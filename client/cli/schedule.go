@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,12 +28,13 @@ type scheduleFlags struct {
 func newScheduleCommand(e *env) *cobra.Command {
 	var f scheduleFlags
 	cmd := &cobra.Command{
-		Use:   "schedule [JOB]",
+		Use:   "schedule [JOB | FOLDER]",
 		Short: "Let cron, systemd, Kubernetes or a team's server start a job at given times",
 		Long: `With --at, prints a crontab line, a systemd timer or a CronJob for a job file. --install
 installs one of the first two for this user, in place of the file's earlier schedule.
 --for server gives the schedule to the weft ui --listen of the file's folder instead.
-Without --at, shows the installed schedule. Without a job, lists those of cron and systemd.
+Without --at, shows the installed schedule. Without a job, lists those of cron and systemd,
+and those that a team's server has in FOLDER, by default in the current one.
 
 Scheduled runs of one file do not overlap. They do not get the variables of your shell, so
 passwords must be in files.`,
@@ -42,14 +44,17 @@ passwords must be in files.`,
   weft schedule orders.json --remove`,
 		GroupID: groupJob,
 		Args: func(cmd *cobra.Command, list []string) error {
-			if len(list) == 0 && !slices.ContainsFunc(append(flagsOfNewSchedule, "at", "remove"), cmd.Flags().Changed) {
+			if len(list) == 0 && onlyShows(cmd) {
 				return nil
 			}
 			return oneArg(jobName)(cmd, list)
 		},
 		RunE: func(cmd *cobra.Command, list []string) error {
 			if len(list) == 0 {
-				return e.listSchedules(cmd)
+				return e.listSchedules(cmd, ".")
+			}
+			if info, err := os.Stat(list[0]); err == nil && info.IsDir() && onlyShows(cmd) {
+				return e.listSchedules(cmd, list[0])
 			}
 			return e.schedule(cmd, list[0], &f)
 		},
@@ -69,17 +74,26 @@ passwords must be in files.`,
 // flagsOfNewSchedule need --at.
 var flagsOfNewSchedule = []string{"install", "for", "zone", "submit", "param", "dialect", "strict", "state-dir"}
 
-func (e *env) listSchedules(cmd *cobra.Command) error {
+func onlyShows(cmd *cobra.Command) bool {
+	return !slices.ContainsFunc(append(flagsOfNewSchedule, "at", "remove"), cmd.Flags().Changed)
+}
+
+func (e *env) listSchedules(cmd *cobra.Command, folder string) error {
 	list, err := e.client.InstalledSchedules(cmd.Context())
 	if err != nil {
 		return err
 	}
+	ofServers, err := serverSchedules(folder)
+	if err != nil {
+		return err
+	}
+	list = append(list, ofServers...)
 	return e.print("schedules", map[string]any{"schedules": list}, func() string { return schedulesText(list) })
 }
 
 func schedulesText(list []client.Schedule) string {
 	if len(list) == 0 {
-		return "no job has a schedule in your cron or systemd\n"
+		return "no job has a schedule in your cron or systemd, or on a team's server in this folder\n"
 	}
 	var b strings.Builder
 	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
@@ -89,7 +103,14 @@ func schedulesText(list []client.Schedule) string {
 		if !s.Next.IsZero() {
 			next = s.Next.Format(nextStartLayout)
 		}
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", oneLine(cmp.Or(s.File, s.Name)), oneLine(s.At), next, s.Scheduler)
+		if s.PausedBy != "" {
+			next = "paused"
+		}
+		at := s.At
+		if len(s.After) > 0 {
+			at += " after " + strings.Join(s.After, ", ")
+		}
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", oneLine(cmp.Or(s.File, s.Name)), oneLine(at), next, s.Scheduler)
 	}
 	_ = t.Flush() // into memory
 	return b.String()
@@ -128,6 +149,9 @@ func (e *env) schedule(cmd *cobra.Command, file string, f *scheduleFlags) error 
 	}
 	if s != nil {
 		text = scheduleText(s) + "\n" + s.Text
+	}
+	if (s == nil || !s.InFile) && hasScheduleInFile(file) {
+		e.say(`note: the file has a "schedule", which no server of a team has taken over. Its first page shows a refusal` + "\n")
 	}
 	return e.print("schedule", map[string]any{"schedule": s}, func() string { return text })
 }
@@ -190,7 +214,7 @@ func scheduleText(s *client.Schedule) string {
 		text += "next       " + s.Next.Format(nextStartLayout) + "\n"
 	}
 	if s.Scheduler == client.Server {
-		return text + "zone       " + s.Zone + "\n"
+		return text + serverScheduleText(s)
 	}
 	return text + "log        " + s.Log + "\n"
 }

@@ -45,7 +45,7 @@ func newOperation[In, Out any](pattern, name string, role accounts.Role, e effec
 }
 
 func apiOperations() []operation {
-	return slices.Concat(apiSiteOperations(), apiJobOperations(), apiRunOperations(), apiDirtyOperations(), []operation{
+	return slices.Concat(apiSiteOperations(), apiJobOperations(), apiRunOperations(), apiDirtyOperations(), apiScheduleOperations(), []operation{
 		newOperation("GET /openapi.json", "getDescription", viewers, shows, (*call).apiDescription, "Read this description."),
 	})
 }

@@ -97,7 +97,8 @@ func TestEveryOperationAnswersAsDescribed(t *testing.T) {
 	wantJSON(t, s.call("GET /runs?job=shop&q=NIG", "", 200), "runs.#.run_id", `["night"]`)
 	wantJSON(t, s.call("GET /runs?offset=9", "", 200), "runs", `[]`)
 	s.answerARefusal()
-	if diff := cmp.Diff(s.described(), slices.Sorted(maps.Keys(s.succeeded))); diff != "" {
+	s.call("GET /schedules", "", 404, "server of a team")
+	if diff := cmp.Diff(slices.DeleteFunc(s.described(), isAboutSchedules), slices.Sorted(maps.Keys(s.succeeded))); diff != "" {
 		t.Errorf("-described +tested:\n%s", diff)
 	}
 }

@@ -37,7 +37,11 @@ func parseJSON(t *testing.T, text string) any {
 }
 
 func newAPIUser(t *testing.T, changes ...func(*Options)) *apiUser {
-	u := &apiUser{testUI: newTestUI(t, changes...), schemas: jsonschema.NewCompiler(), succeeded: map[string]bool{}, secrets: []string{testToken}}
+	return apiUserOf(t, newTestUI(t, changes...))
+}
+
+func apiUserOf(t *testing.T, ui *testUI) *apiUser {
+	u := &apiUser{testUI: ui, schemas: jsonschema.NewCompiler(), succeeded: map[string]bool{}, secrets: []string{testToken}}
 	text := u.get(apiRoot + "/openapi.json").want(200).Text
 	document := parseJSON(t, text).(jsonObject)
 	for _, schema := range document["components"].(jsonObject)["schemas"].(jsonObject) {

@@ -52,6 +52,7 @@ func (c *call) apiListJobs(in *apiJobsInput) (out apiJobs, err error) {
 	found := searchFor(in.Search)
 	for _, f := range files {
 		if found(f.File, f.Name, f.Source, f.Target) {
+			f = c.withScheduledParams(f)
 			out.Jobs = append(out.Jobs, apiListedJob{f.File, f.Name, f.Source, f.Target, f.Mistakes, f.NeedsParams})
 		}
 	}

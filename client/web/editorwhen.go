@@ -37,6 +37,8 @@ type whenView struct {
 	At          string
 	Scheduler   client.Scheduler
 	IsInstalled bool
+	// InFile says that the job file has the schedule, so the form does not change it.
+	InFile bool
 	// IsTeam says that the server has the schedule, in the time zone Zone.
 	IsTeam bool
 	Zone   string
@@ -69,7 +71,7 @@ func (e *editor) showWhen(every field, mode plugins.LoadMode) *whenView {
 	schedule := e.schedule()
 	if s := schedule.installed; s != nil {
 		v.At, v.Scheduler, v.IsInstalled = s.At, s.Scheduler, true
-		v.Zone = s.Zone
+		v.Zone, v.InFile = s.Zone, s.InFile
 	}
 	isFullCopy := !e.text.IsIncremental() && mode != plugins.LoadSync
 	switch {
@@ -124,6 +126,9 @@ func (c *call) scheduleDraft(e *editor) error {
 	}
 	if err := e.save(); err != nil {
 		return err
+	}
+	if s := e.schedule().installed; s != nil && s.InFile { // the server takes it from the saved text
+		return c.showJob(e.file())
 	}
 	o := c.scheduleOptions(e.file())
 	o.Submit, o.Params = c.r.PathValue("backend") == "cluster", e.draft.Params(e.text)

@@ -102,7 +102,7 @@ func (c *call) jobList() error {
 	var jobs []listedJob
 	for _, f := range shown {
 		own := positions[f.Name]
-		jobs = append(jobs, listedJob{f, recent[f.Name], own[:min(len(own), somePositions)], len(own)})
+		jobs = append(jobs, listedJob{c.withScheduledParams(f), recent[f.Name], own[:min(len(own), somePositions)], len(own)})
 	}
 	return c.list("jobs", "joblist", struct {
 		listPage

@@ -14,6 +14,7 @@ type scheduleView struct {
 	*client.Schedule
 	Job       listedFile
 	CanChange bool
+	IsTeam    bool
 	// Command installs a planned schedule, and Submits says that this runs the job on the cluster.
 	Command string
 	Submits bool
@@ -29,7 +30,7 @@ func (c *call) installedSchedule() error {
 	if err != nil {
 		return err
 	}
-	return c.fragment("schedule.installed", scheduleView{Schedule: s, Job: file, CanChange: !c.rights().ReadOnly})
+	return c.fragment("schedule.installed", scheduleView{Schedule: s, Job: file, CanChange: !c.rights().ReadOnly, IsTeam: c.team != nil})
 }
 
 // planSchedule shows the entry for a time, and the command that installs it.

@@ -79,6 +79,13 @@ func (c *call) startFile() error {
 	if len(params) == 0 && c.belongsToSchedule(file, j) {
 		return c.runLatest()
 	}
+	if c.team != nil && len(params) == 0 && c.r.PostFormValue("run") == "" {
+		release := c.team.dispatcher.Claim(file)
+		if release == nil {
+			return c.refusal(http.StatusConflict, "planned.isActive", "planned.isActiveHint")
+		}
+		defer release()
+	}
 	if tables := c.r.PostForm["rebuild"]; len(tables) > 0 {
 		j = j.WithRebuild(tables...)
 	}

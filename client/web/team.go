@@ -16,9 +16,11 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/team/dispatch"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/client/internal/team/versions"
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // TeamOptions let a Server serve a team, with logins, roles, an audit log and schedules.
@@ -79,11 +81,15 @@ func (s *Server) openTeam(o TeamOptions) (t *teamServer, err error) {
 	if err := folder.Create(); err != nil {
 		return nil, usageProblem("job folder", err, "")
 	}
+	registry, err := plugins.NewRegistry((&backend.Config{Plugins: s.options.Client.Plugins}).AllPlugins(nil)...)
+	if err != nil {
+		return nil, err
+	}
 	t.dispatcher, err = dispatch.Open(dispatch.Options{Client: s.client, Folder: folder, Versions: t.versions, Config: scheduler.Config{
 		MaxRuns:              cmp.Or(o.MaxRuns, DefaultMaxRuns),
 		MaxRunsPerConnection: cmp.Or(o.MaxRunsPerConnection, DefaultMaxRunsPerConnection),
 		LateAfter:            cmp.Or(o.LateAfter, DefaultLateAfter),
-	}})
+	}, Registry: registry})
 	if errors.Is(err, fsys.ErrLocked) {
 		return nil, usageProblem("serve "+folder.Jobs, errors.New("another weft ui serves this team"), "end that one first")
 	}

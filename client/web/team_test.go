@@ -105,9 +105,12 @@ var (
 	routesOfViewers = []string{"GET /{$}", "GET /static/{file}", "POST /preferences", "POST /logout",
 		"GET /password", "POST /password", "GET /metrics", "GET /jobs", "GET /job", "GET /job/schedule",
 		"GET /runs", "GET /runs/{id}", "GET /api/v1/openapi.json", "GET /api/v1/plugins", "GET /api/v1/plugins/{name}", "GET /api/v1/jobs",
-		"GET /api/v1/runs", "GET /api/v1/runs/{id}", "GET /api/v1/runs/{id}/tables", "GET /api/v1/runs/{id}/history"}
+		"GET /api/v1/runs", "GET /api/v1/runs/{id}", "GET /api/v1/runs/{id}/tables", "GET /api/v1/runs/{id}/history",
+		"GET /api/v1/schedules", "GET /api/v1/schedules/{file}"}
 	routesOfOperators = []string{"POST /runs", "POST /runs/{id}/kill", "POST /runs/{id}/resume", "POST /job/pause", "POST /job/continue",
-		"POST /job/cancel", "POST /job/back-fill", "POST /api/v1/runs", "POST /api/v1/runs/{id}/kill", "POST /api/v1/runs/{id}/resume"}
+		"POST /job/cancel", "POST /job/back-fill", "POST /api/v1/runs", "POST /api/v1/runs/{id}/kill", "POST /api/v1/runs/{id}/resume",
+		"POST /api/v1/schedules/{file}/pause", "POST /api/v1/schedules/{file}/continue", "POST /api/v1/schedules/{file}/cancel",
+		"POST /api/v1/schedules/{file}/run", "POST /api/v1/schedules/{file}/back-fill"}
 )
 
 func TestEachRouteWithEachRole(t *testing.T) {

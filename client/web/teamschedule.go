@@ -131,7 +131,7 @@ func (c *call) continueSchedule() error { return c.setPause("") }
 func (c *call) setPause(by string) error {
 	return c.commandScheduler(func(m *scheduler.Machine, now time.Time, file string) error {
 		if m.Job(file).Schedule == nil {
-			return c.refusal(http.StatusBadRequest, "schedule.none", "")
+			return c.refusal(http.StatusBadRequest, "planned.none", "")
 		}
 		m.Pause(now, file, by)
 		return nil
@@ -162,12 +162,10 @@ func (c *call) backFill() error {
 	if _, _, err := c.seenFile(); err != nil {
 		return err
 	}
-	first, firstErr := time.Parse(time.DateOnly, c.r.PostFormValue("first"))
-	last, lastErr := time.Parse(time.DateOnly, c.r.PostFormValue("last"))
-	if firstErr != nil || lastErr != nil || last.Before(first) || first.Unix() < 0 || first.After(time.Now().AddDate(0, 0, 1)) {
-		return c.refusal(http.StatusBadRequest, "backfill.badDays", "")
+	days, err := c.backFillDays()
+	if err != nil {
+		return err
 	}
-	days := scheduler.Days{First: first, Last: last, By: c.user.Name, Replaces: c.r.PostFormValue("replace") != ""}
 	return c.commandScheduler(func(m *scheduler.Machine, now time.Time, file string) error {
 		added, err := m.BackFill(now, file, days)
 		if err != nil {
@@ -178,4 +176,18 @@ func (c *call) backFill() error {
 		}
 		return nil
 	})
+}
+
+// backFillDays reads the form of a back-fill.
+func (c *call) backFillDays() (scheduler.Days, error) {
+	return c.daysOf(c.r.PostFormValue("first"), c.r.PostFormValue("last"), c.r.PostFormValue("replace") != "")
+}
+
+func (c *call) daysOf(firstDay, lastDay string, replaces bool) (scheduler.Days, error) {
+	first, firstErr := time.Parse(time.DateOnly, firstDay)
+	last, lastErr := time.Parse(time.DateOnly, lastDay)
+	if firstErr != nil || lastErr != nil || last.Before(first) || first.Unix() < 0 || first.After(time.Now().AddDate(0, 0, 1)) {
+		return scheduler.Days{}, c.refusal(http.StatusBadRequest, "backfill.badDays", "")
+	}
+	return scheduler.Days{First: first, Last: last, By: c.user.Name, Replaces: replaces}, nil
 }

@@ -27,11 +27,41 @@ func (f Folder) ChangeSchedules(changesOf func(all map[string]*scheduler.Schedul
 		for file, s := range changesOf(*all) {
 			earlier := (*all)[file]
 			delete(*all, file)
-			if s != nil {
-				s.Replace(earlier)
-				(*all)[file] = s
+			if s == nil {
+				continue
 			}
+			if err := f.nameRuns(file, s, earlier); err != nil {
+				return err
+			}
+			s.Replace(earlier)
+			(*all)[file] = s
 		}
 		return nil
 	})
+}
+
+// nameRuns gives a schedule the RunName of the earlier one, which may be nil. It keeps a name that the caller has set.
+func (f Folder) nameRuns(file string, s, earlier *scheduler.Schedule) error {
+	switch {
+	case s.RunName != "":
+	case earlier != nil:
+		s.RunName = earlier.RunName
+	default:
+		j, err := f.StoredJob(file)
+		if err != nil {
+			return err
+		}
+		s.RunName = j.NewRunName()
+	}
+	return nil
+}
+
+// RunsFolder has a file for each scheduler.Job.
+const RunsFolder = "runs"
+
+// StoredJob returns the state that the server has last stored for a job file. It is empty for an unknown one.
+func (f Folder) StoredJob(file string) (*scheduler.Job, error) {
+	j, err := Read[scheduler.Job](f.Path(RunsFolder, NameFor(file)+".json"))
+	j.File = file
+	return &j, err
 }

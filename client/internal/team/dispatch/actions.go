@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
@@ -122,7 +123,7 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 		return d.refuse(ctx, a, err)
 	}
 	hasFailed := seen.HasBegun && seen.State != scheduler.Succeeded
-	if r.NeedsEmpty && !hasFailed { // a run that has begun may find its own rows
+	if r.NeedsEmpty && !hasFailed && !d.mayReplace(j, r) { // a run that has begun may find its own rows
 		filled, err := d.o.Client.FindRows(ctx, j)
 		if err != nil {
 			return d.refuse(ctx, a, err)
@@ -155,6 +156,12 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 		}
 	}
 	return refused
+}
+
+// mayReplace reports whether Run now may start a job although its target has rows. It then does what the job does each night.
+func (d *Dispatcher) mayReplace(j *client.Job, r scheduler.Run) bool {
+	spec := (*job.Spec)(j.Spec())
+	return r.IsLatest && !spec.HasTables() && jobledger.Options{Spec: spec, Registry: d.o.Registry, Run: "check"}.ReplacesItsRows()
 }
 
 // reloadAdvice is for an appended date. The server cannot see that somebody has removed its rows from among the others.

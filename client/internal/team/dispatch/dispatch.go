@@ -22,6 +22,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/hold"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Options configure a Dispatcher. Open sets Config.Boot.
@@ -30,6 +31,8 @@ type Options struct {
 	Folder   team.Folder
 	Versions *versions.Store
 	Config   scheduler.Config
+	// Registry has the plugins of Client.
+	Registry *plugins.Registry
 }
 
 // Dispatcher runs the schedules of one team. It is safe for concurrent use.
@@ -51,7 +54,7 @@ type Dispatcher struct {
 }
 
 const (
-	runsFolder = "runs"
+	runsFolder = team.RunsFolder
 	stepPause  = time.Second
 	// concurrentLooks limits the requests to a cluster and to the receivers of notices.
 	concurrentLooks = 8

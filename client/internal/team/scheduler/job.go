@@ -106,6 +106,8 @@ type Run struct {
 	Unsent Notice `json:"unsent,omitempty"`
 	// IsWanted says that a person has asked for the run with Run now. A pause that has begun before does not hold it.
 	IsWanted bool `json:"wanted,omitempty"`
+	// IsLatest says that Run now has added the run, for the latest planned time.
+	IsLatest bool `json:"latest,omitempty"`
 	// Waits has the parents that hold a waiting run back. It is replaced, and never changed.
 	Waits []Wait `json:"-"`
 

@@ -240,6 +240,7 @@ func (m *Machine) RunLatest(now time.Time, file, by string) bool {
 	m.plan(j, now)
 	latest := j.Schedule.last(now)
 	if r := j.backFillOf(latest, Days{By: by}, now); r != nil {
+		r.IsLatest = true
 		j.put(r)
 	}
 	latestID := j.Schedule.runID(j.File, latest)

@@ -1,13 +1,16 @@
 package scheduler
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pinyin"
 	"github.com/weft-hadoop/weft/internal/ui/schedule"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -32,6 +35,8 @@ type Schedule struct {
 	HasTimesOfParent bool `json:"times_of_parent,omitempty"`
 	// Paused is the value of that key in the job file. Job.PausedBy says whether the schedule is paused now.
 	Paused bool `json:"paused,omitempty"`
+	// RunName, if set, takes the place of the job file in the ids of the runs. It must never change.
+	RunName string `json:"run_name,omitempty"`
 	// Earlier is the schedule that this one has replaced. A server that was down has not seen it.
 	Earlier *Schedule `json:"earlier,omitempty"`
 
@@ -92,16 +97,50 @@ func dayOf(t time.Time) string { return t.Format("20060102") }
 
 // runID has only the day if the job runs once a day. So a new time of day does not load that day again.
 func (s *Schedule) runID(file string, planned time.Time) string {
-	const longestName, digestBytes = 40, 4
-	name := job.ID(file)
-	if len(name) > longestName {
-		sum := sha256.Sum256([]byte(file))
-		name = fmt.Sprintf("%s-%x", name[:longestName-1-2*digestBytes], sum[:digestBytes])
-	}
+	name := cmp.Or(s.RunName, plainRunName(file))
 	if s.times.IsOncePerDay() {
 		return name + "-at-" + dayOf(planned)
 	}
 	return name + "-at-" + planned.UTC().Format("20060102t1504z")
+}
+
+const longestName, digestBytes = 40, 4
+
+// plainRunName is the beginning of the run ids of a schedule without a RunName.
+func plainRunName(file string) string {
+	name := job.ID(file)
+	if len(name) > longestName {
+		return withDigest(name, file)
+	}
+	return name
+}
+
+func withDigest(name, file string) string {
+	sum := sha256.Sum256([]byte(file))
+	return fmt.Sprintf("%s-%x", name[:min(len(name), longestName-1-2*digestBytes)], sum[:digestBytes])
+}
+
+// NewRunName returns the RunName for the first schedule of a job, or "" if it needs none. A run id has only ASCII, so a Chinese
+// file name is spelled in Pinyin. A job that has had a schedule keeps the ids of its runs, or a day could be loaded twice.
+func (j *Job) NewRunName() string {
+	for _, r := range slices.Backward(j.Runs) {
+		if !r.Kind.IsPlanned() {
+			continue
+		}
+		if name := plannedID().ReplaceAllString(r.ID, ""); name != plainRunName(j.File) {
+			return name
+		}
+		return ""
+	}
+	spelled := pinyin.Spell(j.File)
+	if spelled == j.File {
+		return ""
+	}
+	name := job.ID(spelled)
+	if name != spelled { // it ends with the digest of the spelling, which two files may share
+		name = name[:len(name)-1-2*digestBytes]
+	}
+	return withDigest(name, j.File)
 }
 
 var plannedID = lazyregexp.New(`-at-\d{8}(t\d{4}z)?$`)
