@@ -73,7 +73,7 @@ func TestScheduleFollowsItsJobFile(t *testing.T) {
 	u.await("/job/schedule?file=a.json", d.at, "schedule-in-file").lacks("remove-schedule")
 	u.get("/job?file=a.json").want(200, "run-now", "start-back-fill").lacks("set-schedule")
 	api.call("PUT /schedules/a.json", `{"at": "@daily", "zone": "UTC"}`, 400, "has its own schedule")
-	api.call("POST /schedules/a.json/remove", "{}", 400, "has its own schedule")
+	api.call("POST /schedules/a.json/remove", "", 400, "has its own schedule")
 	if _, err := u.client.BeginScheduled(t.Context(), path); err == nil {
 		t.Error("an earlier entry of cron still starts the job")
 	}
@@ -91,7 +91,7 @@ func TestScheduleFollowsItsJobFile(t *testing.T) {
 	api.call("GET /schedules/a.json", "", 200, d.at)
 
 	u.writeJob("a.json", d.job(`, "at": "@hourly", "zone": "UTC"`, "orders", "stage", ""))
-	api.call("POST /schedules/a.json/run", "{}", 200)
+	api.call("POST /schedules/a.json/run", "", 200)
 	u.awaitRuns("a.json", scheduler.Failed)
 	api.call("GET /schedules/a.json", "", 200, "would be doubled")
 
@@ -106,14 +106,14 @@ func TestRepairOfAParentLetsItsChildRun(t *testing.T) {
 	u, api := people.editor, apiUserOf(t, people.operator)
 	u.writeJob("订单.json", d.job(d.daily()+`, "paused": true`, "later", "stage", ""))
 	u.writeJob("mart.json", d.job(`, "after": ["订单.json"]`, "stage", "mart", ""))
-	api.call("POST /schedules/订单.json/run", "{}", 200, `"run_id":"dingdan.json-`, `"paused_by":"(job file)"`)
+	api.call("POST /schedules/订单.json/run", "", 200, `"run_id":"dingdan.json-`, `"paused_by":"(job file)"`)
 	u.awaitRuns("订单.json", scheduler.Failed)
-	api.call("POST /schedules/mart.json/run", "{}", 200, d.at)
+	api.call("POST /schedules/mart.json/run", "", 200, d.at)
 	people.viewer.await("/job?file=mart.json", "Waits for", "That run has failed")
 	wantJSON(t, api.call("GET /schedules?q=mart", "", 200), "schedules.0.waits_for.#.reason", `["failed"]`)
 
 	d.exec("CREATE TABLE later AS SELECT * FROM orders")
-	api.call("POST /schedules/订单.json/run", "{}", 200)
+	api.call("POST /schedules/订单.json/run", "", 200)
 	u.awaitRuns("mart.json", scheduler.Succeeded)
 	d.wantRows("mart", 1)
 }
@@ -136,22 +136,22 @@ func TestScheduleAndBackFillByTheAPI(t *testing.T) {
 	days := fmt.Sprintf(`{"first": %q, "last": %q`, d.day(2, time.DateOnly), d.day(1, time.DateOnly))
 	operator.call("POST /schedules/a.json/back-fill", days+`, "replace": true}`, 403)
 	operator.call("POST /schedules/a.json/back-fill", `{"first": "today", "last": "today"}`, 400)
-	operator.call("POST /schedules/a.json/pause", "{}", 200, `"paused_by":"token:operator"`)
+	operator.call("POST /schedules/a.json/pause", "", 200, `"paused_by":"token:operator"`)
 	operator.call("POST /schedules/a.json/back-fill", days+"}", 200, `"added":2`)
-	wantJSON(t, operator.call("POST /schedules/a.json/cancel", "{}", 200), "runs.#.state", `["skipped","skipped"]`)
-	operator.call("POST /schedules/a.json/continue", "{}", 200, `"next"`)
+	wantJSON(t, operator.call("POST /schedules/a.json/cancel", "", 200), "runs.#.state", `["skipped","skipped"]`)
+	operator.call("POST /schedules/a.json/continue", "", 200, `"next"`)
 	operator.call("POST /schedules/a.json/back-fill", days+"}", 200, `"added":2`)
 	u.awaitRuns("a.json", scheduler.Skipped, scheduler.Succeeded)
 	d.wantRows("stage", 2)
 
 	d.exec("INSERT INTO stage SELECT * FROM orders WHERE dt = '" + d.day(0, "20060102") + "'")
-	operator.call("POST /schedules/a.json/run", "{}", 200)
+	operator.call("POST /schedules/a.json/run", "", 200)
 	u.awaitRuns("a.json", scheduler.Skipped, scheduler.Succeeded, scheduler.Succeeded)
 	d.wantRows("stage", 3)
 	operator.call("GET /schedules/a.json", "", 200, "only an editor")
 	u.get("/audit?q=back-fill").want(200, "first="+d.day(2, time.DateOnly))
-	editor.call("POST /schedules/a.json/remove", "{}", 200, `"removed":true`)
-	operator.call("POST /schedules/a.json/pause", "{}", 404)
+	editor.call("POST /schedules/a.json/remove", "", 200, `"removed":true`)
+	operator.call("POST /schedules/a.json/pause", "", 404)
 
 	isOther := func(pattern string) bool { return !isAboutSchedules(pattern) }
 	if diff := cmp.Diff(slices.DeleteFunc(editor.described(), isOther), slices.DeleteFunc(slices.Sorted(maps.Keys(editor.succeeded)), isOther)); diff != "" {

@@ -194,6 +194,46 @@ func TestScheduleOfATeamOnYARN(t *testing.T) {
 	}
 }
 
+func TestJobWaitsForItsParentOnItsPage(t *testing.T) {
+	m := newTeam(t, nil, "team_parents")
+	t.Cleanup(m.killRuns)
+	m.addJob("sales", "ordres", "")
+	m.addJob("report", "sales", "")
+	m.scheduleSince(0, []string{"sales"})
+	edit := func(name, old, text string) {
+		before, err := os.ReadFile(filepath.Join(m.jobs, name))
+		m.must(err)
+		m.write("jobs/"+name, strings.Replace(string(before), old, text, 1))
+	}
+	edit("report.json", `"job"`, `"schedule": {"after": ["sales.json"]}, "job"`)
+	m.serve()
+	editor := m.logIn("editor")
+	editor.Go("/job?file=sales.json")
+	editor.Click("#run-now")
+	m.await("the failure", func() bool { return strings.Contains(m.stored("runs"), `"state": "failed"`) })
+	editor.Go("/job?file=report.json")
+	editor.Click("#run-now")
+	editor.WaitText("#planned", "Waits for", "sales.json", "has failed")
+	editor.WaitText("#runs-after", "sales.json")
+	editor.Language("zh-CN")
+	editor.WaitText("#planned", "等待上游作业")
+	editor.Audit()
+	editor.Language("en")
+
+	edit("sales.json", "ordres", "orders")
+	editor.Go("/job?file=sales.json")
+	editor.Click("#run-now")
+	m.await("both jobs", func() bool { return m.succeeded() == 2 && m.hasRows("report", 300) })
+	editor.Go("/job?file=sales.json")
+	editor.Wait(query("#remove-schedule"))
+	edit("report.json", "sales.json", "gone.json")
+	m.await("the refusal", func() bool {
+		editor.Go("/job?file=report.json")
+		return editor.Count("#schedule-fault") == 1
+	})
+	editor.Audit()
+}
+
 func TestTourOfATeam(t *testing.T) {
 	m := newTeam(t, nil, "team_shop")
 	t.Cleanup(m.killRuns)
