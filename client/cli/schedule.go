@@ -151,7 +151,7 @@ func (e *env) schedule(cmd *cobra.Command, file string, f *scheduleFlags) error 
 		text = scheduleText(s) + "\n" + s.Text
 	}
 	if (s == nil || !s.InFile) && hasScheduleInFile(file) {
-		e.say(`note: the file has a "schedule", which no server of a team has taken over. Its first page shows a refusal` + "\n")
+		e.say(`note: the file has a "schedule", which no server of a team has taken over. If that server runs, its first page says why` + "\n")
 	}
 	return e.print("schedule", map[string]any{"schedule": s}, func() string { return text })
 }

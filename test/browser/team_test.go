@@ -216,6 +216,7 @@ func TestJobWaitsForItsParentOnItsPage(t *testing.T) {
 	editor.WaitText("#planned", "Waits for", "sales.json", "has failed")
 	editor.WaitText("#runs-after", "sales.json")
 	editor.Language("zh-CN")
+	editor.Go("/job?file=report.json")
 	editor.WaitText("#planned", "等待上游作业")
 	editor.Audit()
 	editor.Language("en")
