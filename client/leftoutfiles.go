@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
@@ -34,10 +35,11 @@ func (s *starter) skipRunsWithLeftOutFiles(ctx context.Context) error {
 	first, last := s.Run, s.Folder
 	for {
 		result, err := s.Folder.Result(ctx)
-		if err != nil || !result.HasLeftOutFiles() { // decide meets the same error
+		if err == nil && result.HasLeftOutFiles() { // decide meets the same error
+			last = s.Folder
+		} else if !s.hasLeftOutFilesElsewhere(ctx) {
 			break
 		}
-		last = s.Folder
 		s.Run = nextTry(s.Run)
 		s.Folder = s.root.Run(s.Run)
 	}
@@ -65,4 +67,16 @@ func (s *starter) skipRunsWithLeftOutFiles(ctx context.Context) error {
 	s.Spec.Start.FirstTry = time.Now().UTC()
 	s.resume, s.Changes = nil, job.Changes{}
 	return nil
+}
+
+// hasLeftOutFilesElsewhere asks the ledger about the tries of other machines. If it cannot, the master refuses such a run id.
+func (s *starter) hasLeftOutFilesElsewhere(ctx context.Context) (hasLeftOut bool) {
+	if s.Spec.HasTables() {
+		return false
+	}
+	err := s.runWith(s.Spec).withLedger(ctx, nil, func(ctx context.Context, t *jobledger.Target) (err error) {
+		hasLeftOut, err = t.HasLeftOutFilesElsewhere(ctx)
+		return err
+	})
+	return hasLeftOut && err == nil
 }

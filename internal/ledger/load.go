@@ -119,6 +119,8 @@ type Load struct {
 	Range    string           `json:"range,omitempty"`
 	// HasRows says that the target had rows of the load after its commit. postSql may move them elsewhere.
 	HasRows bool `json:"has_rows,omitempty"`
+	// BadFiles counts the new files that a committed load has left out. Its run has failed because of them.
+	BadFiles int `json:"bad_files,omitempty"`
 	// HasRunSucceeded is set in the first table of a run with many, after the last step of that run.
 	HasRunSucceeded bool `json:"run_succeeded,omitempty"`
 	// FirstTable names that table in each load of the run whose rows a new run would add again. --give-up removes it.

@@ -242,6 +242,9 @@ func (l *load) report(ctx context.Context, v ledger.Verdict) error {
 	if done == nil {
 		return cmp.Or(err, jobledger.TakenOver(l.run.ID))
 	}
+	if done.BadFiles > 0 { // a client that reaches the ledger starts the next try instead
+		return jobledger.LeftOutFiles(done)
+	}
 	l.isCommitted = true
 	l.request.Counters = done.Counters
 	l.run.earlierLoad = &job.EarlierLoad{Committed: done.Changed}
@@ -393,6 +396,9 @@ func (l *load) finish(ctx context.Context) error {
 			entry.State = ledger.Committed
 			entry.Counters = l.request.Counters
 			entry.HasRows = hasRows
+			if newFiles := l.run.plan.NewFiles; newFiles != nil {
+				entry.BadFiles = newFiles.Bad
+			}
 			entry.Holder = nil
 			entry.Saved = files
 			entry.Notes = nil

@@ -54,6 +54,22 @@ func TestRowThatOnlyTheTableRefusesMakesItsFileBad(t *testing.T) {
 	n.Expect("SELECT id FROM seen ORDER BY id", "2", "3")
 }
 
+func TestRetryOnAnotherMachineLoadsTheFilesThatWereLeftOut(t *testing.T) {
+	n, home := newNights(t), "--state-dir="+t.TempDir()
+	n.put("in/a.csv", "id,v\n1,1\n")
+	n.put("in/b.csv", "id,v\n2,2\n3,3,3\n")
+	n.loadsInbox(3, "b.csv, line 3", "--run-id=monday", home)
+	n.put("in/c.csv", "id,v\n4,4\n")
+	n.loadsInbox(3, "monday-try2", "--run-id=monday")
+	n.loadsInbox(3, "b.csv, line 3", "--run-id=monday")
+	n.Expect(allIDs, "1", "4")
+	n.put("in/b.csv", "id,v\n2,2\n3,3\n")
+	n.loadsInbox(0, "monday-try3", "--run-id=monday")
+	n.loadsInbox(0, "has succeeded before", "--run-id=monday", home)
+	n.Expect(allIDs, "1", "2", "3", "4")
+	n.Expect(stagingTables)
+}
+
 func TestDirtyRowsWithinTheLimitMakeNoFileBad(t *testing.T) {
 	n := newNights(t)
 	n.put("in/a.csv", "id,v\n1,1\n2,2,2\n3,3\n")
