@@ -76,6 +76,18 @@ func (h *Hadoop) WriteBlocks(ctx context.Context, path string, content []byte, b
 	return err
 }
 
+// AppendFile adds bytes to an HDFS file as superuser.
+func (h *Hadoop) AppendFile(ctx context.Context, path string, content []byte) error {
+	_, err := h.webHDFS(ctx, http.MethodPost, path, "op=APPEND", content)
+	return err
+}
+
+// Rename moves an HDFS file or folder as superuser. It fails if the new path exists.
+func (h *Hadoop) Rename(ctx context.Context, from, to string) error {
+	_, err := h.webHDFS(ctx, http.MethodPut, from, "op=RENAME&renameoptions=NONE&destination="+url.QueryEscape(to), nil)
+	return err
+}
+
 // ReadFile returns the content of an HDFS file.
 func (h *Hadoop) ReadFile(ctx context.Context, path string) ([]byte, error) {
 	return h.webHDFS(ctx, http.MethodGet, path, "op=OPEN", nil)
