@@ -55,3 +55,16 @@ func (s *Source) IsMissing(ctx context.Context, location string) (bool, error) {
 	}
 	return false, Classed("look for "+location, err)
 }
+
+// IsOpen implements Chooser. The size and the time of an open file in HDFS stay the same while its last block grows.
+func (s *Source) IsOpen(ctx context.Context, f File) (bool, error) {
+	if scheme, _, _ := strings.Cut(f.Path(), ":"); scheme != "hdfs" && scheme != "viewfs" {
+		return false, nil
+	}
+	store, name, err := s.find(ctx, f)
+	if err != nil {
+		return false, Classed("look at "+f.Path(), err)
+	}
+	isClosed, err := store.IsClosed(ctx, name)
+	return !isClosed && err == nil, Classed("look at "+f.Path(), err)
+}

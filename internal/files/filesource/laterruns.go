@@ -34,6 +34,8 @@ type Chooser interface {
 	ReadContent(ctx context.Context, f File, limit int64) (filecontent.Content, error)
 	// IsMissing reports whether nothing is at a location on the server of a listed file.
 	IsMissing(ctx context.Context, location string) (bool, error)
+	// IsOpen reports whether a sender has a listed file open for writing. Only HDFS can tell. Several calls may overlap.
+	IsOpen(ctx context.Context, f File) (bool, error)
 }
 
 // ReadOnly implements Chooser.

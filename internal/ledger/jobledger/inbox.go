@@ -101,6 +101,10 @@ func (in *inbox) listAgain(ctx context.Context, files []ledger.File) error {
 	if err := retry.Sleep(ctx, pause); err != nil {
 		return err
 	}
+	closed, err := in.withoutOpenFiles(ctx, files) // first, so that the listing has their final sizes
+	if err != nil {
+		return err
+	}
 	listed, err := in.ListFiles(ctx)
 	if plugins.ReasonOf(err) == plugins.ReasonNotFound {
 		listed = new(filesource.FileList)
@@ -108,7 +112,7 @@ func (in *inbox) listAgain(ctx context.Context, files []ledger.File) error {
 		return err
 	}
 	in.later = map[ledger.File]bool{}
-	for _, f := range files {
+	for _, f := range closed {
 		in.later[f] = false
 	}
 	for found := range listed.All() {
@@ -117,6 +121,24 @@ func (in *inbox) listAgain(ctx context.Context, files []ledger.File) error {
 		}
 	}
 	return nil
+}
+
+// withoutOpenFiles leaves out the files that a sender has not closed. The reader of the job reports a lasting failure.
+func (in *inbox) withoutOpenFiles(ctx context.Context, files []ledger.File) (closed []ledger.File, _ error) {
+	isOpen := make([]bool, len(files))
+	err := parallel.Each(ctx, maxReaders, files, func(ctx context.Context, i int, f ledger.File) (err error) {
+		isOpen[i], err = in.IsOpen(ctx, sourceFileOf(f))
+		if err != nil && plugins.ClassOf(err) != plugins.Transient {
+			return nil
+		}
+		return err
+	})
+	for i, f := range files {
+		if !isOpen[i] {
+			closed = append(closed, f)
+		}
+	}
+	return closed, err
 }
 
 // serverOf returns the scheme and the authority of a path.
