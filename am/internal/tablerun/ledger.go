@@ -408,10 +408,14 @@ func (l *load) finish(ctx context.Context) error {
 	return err
 }
 
-// explainAbort replaces the failure of an append whose staged rows another run of the same command has removed. The writer
-// sees only that they are gone, and the new run that it asks for would double the rows. l may be nil.
+// explainAbort replaces the failure of a load whose staged rows another run has removed. The writer sees only that they are
+// gone. It asks for a new run that would double the rows, or tells the user to create the staging table. l may be nil.
 func (l *load) explainAbort(ctx context.Context, final *sched.Finish) {
-	if final.State != job.StateFailed || l == nil || !l.isOpen || !l.request.SupersedesTwins || l.request.Step != ledger.AtBegin {
+	if final.State != job.StateFailed || l == nil || !l.isOpen || l.request.Step != ledger.AtBegin {
+		return
+	}
+	stagesFiles := l.run.plan != nil && l.run.plan.FileStaging != ""
+	if !l.request.SupersedesTwins && !stagesFiles {
 		return
 	}
 	if final.Failure.Reason == plugins.ReasonUnreachable { // the run has waited for its servers long enough
@@ -428,7 +432,19 @@ func (l *load) explainAbort(ctx context.Context, final *sched.Finish) {
 	} else if v.Action == ledger.Refuse && v.Reason == ledger.Twin {
 		final.Failure = step.FailureOf(jobledger.Refusal(l.request, v))
 		l.isSuperseded = true
+	} else if stagesFiles && l.isAborted(ctx) {
+		final.Failure = step.FailureOf(jobledger.LeaseLost(l.run.ID))
 	}
+}
+
+// isAborted reports whether another run has ended this load. It is false in doubt.
+func (l *load) isAborted(ctx context.Context) bool {
+	head, err := l.target.Read(ctx)
+	if err != nil {
+		return false
+	}
+	entry, err := l.target.Entry(ctx, head, l.run.ID)
+	return err == nil && entry != nil && entry.State == ledger.Aborted
 }
 
 // IsSuperseded reports whether another run of the same command has taken the place of this one. It follows End.
