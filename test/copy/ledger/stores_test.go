@@ -54,7 +54,7 @@ func checkFailedAppend(t *testing.T, target string, flags ...string) {
 		refused := s.Start(cron...).Wait(t)
 		refused.Want(t, 1, "they would be there twice", "--give-up ")
 		_, rest, _ := strings.Cut(refused.Stderr, "--give-up ")
-		return strings.Fields(rest)[0]
+		return strings.TrimSuffix(strings.Fields(rest)[0], ".") // another sentence may follow
 	}
 	s.Says(0, "30 written", "resume", stopAndRepeat(), state)
 	s.wantRows(rowsOf(true, 1))
