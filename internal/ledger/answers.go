@@ -45,7 +45,11 @@ func (h *Head) Holds(a Answer, now time.Time) bool {
 	case reach == question.AllLoads:
 		return true
 	}
-	isLater := func(l Load) bool { return l.State == Committed && l.Number > a.Number && a.isFor(l.Series, l.Part) }
+	isLater := func(l Load) bool {
+		// The run that needs the answer first completes a stopped load of the inbox. That load lacks the changed files.
+		hasOlderPlan := a.Kind == question.ChangedFiles && l.Seen < a.Number
+		return l.State == Committed && l.Number > a.Number && a.isFor(l.Series, l.Part) && !hasOlderPlan
+	}
 	return now.Sub(a.Given) < AnswerLife && !slices.ContainsFunc(h.Loads, isLater)
 }
 

@@ -26,6 +26,24 @@ func TestNightsOfAnInboxOnYARN(t *testing.T) {
 		{"hdfs", inboxInHDFS, "mariadb"}, {"sftp", inboxOnSFTP, "postgresql"}, {"s3", inboxOnS3, "hdfs"}})
 }
 
+// TestAnswerOutlastsAStoppedCommit lets another machine complete a killed run between an answer and the run that needs it.
+func TestAnswerOutlastsAStoppedCommit(t *testing.T) {
+	cell{targetNamed("sqlite"), appending, history{lacksKey: true, play: func(outer *play) {
+		p := newInboxPlay(outer, inboxOnDisk(t, outer.site))
+		p.playNights(1)
+		p.night++
+		p.send(p.newFile())
+		if _, isKilled := p.runAndKill([]string{"copy.create.commit.before"}, p.copyOfFiles(p.store.url, "--new-files")); !isKilled {
+			p.fail("the run was not killed")
+		}
+		p.kills++
+		p.home = p.site.newMachine(t, secondUser)
+		p.night++
+		p.change()
+		p.runNight(true)
+	}}}.play(t, onOneMachine(t))
+}
+
 type inboxJob struct {
 	name   string
 	open   func(*testing.T, *site) inboxStore
