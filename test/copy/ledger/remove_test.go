@@ -1,10 +1,12 @@
 package ledger
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -42,7 +44,9 @@ func eachServerAfterKill(t *testing.T, test func(t *testing.T, k afterKill, serv
 func TestRemoveAfterAKill(t *testing.T) {
 	eachServerAfterKill(t, func(t *testing.T, k afterKill, _ string) {
 		k.Says(0, "accepted", k.remove...)
-		k.wantRows(nil)
+		if rows := k.rows(); len(rows) > 0 {
+			t.Errorf("the target still has the rows %q", rows)
+		}
 		k.Says(0, "30 written", k.again...)
 		k.wantRows(rowsOf(false, 2))
 	})
@@ -61,6 +65,12 @@ func TestRemoveSparesTheRowsOfAConcurrentWriter(t *testing.T) {
 			eachServerAfterKill(t, func(t *testing.T, k afterKill, server string) {
 				writer := dbrig.Must(k.database.Connections().BeginTx(t.Context(), nil))(t)
 				dbrig.Must(writer.ExecContext(t.Context(), statement))(t)
+				if name == "insert" && server == "postgresql" { // it locks no gaps, so the answer neither sees that row nor waits
+					k.Says(0, "accepted", k.remove...)
+					dbrig.Must(0, writer.Commit())(t)
+					k.wantRows([]string{"999,9"})
+					return
+				}
 				answer := k.Start(k.remove...)
 				k.database.AwaitTrue(awaitsLock[server])
 				dbrig.Must(0, writer.Commit())(t)
@@ -78,11 +88,15 @@ func TestRemoveSparesTheRowsOfAConcurrentWriter(t *testing.T) {
 // killInCommit leaves some files of night 2 beside those of night 1. It returns these files.
 func killInCommit(t *testing.T) (s *shop, visible []string) {
 	s = inFolder(t)
+	s.flags = append(s.flags, "--setting=unitBytes=1", "--setting=speed.record=20") // small batches make several files
 	s.addNight(1)
+	s.points.Trace(t)
 	s.Says(0, "30 written", s.command("append", 1)...)
+	passed := s.points.Passed(t, "copy")
+	early := strings.Join(passed[:slices.Index(passed, "copy.rename.commit.after")], " ") // the run folder has such renames too
 	old := dbrig.Must(filepath.Glob(s.target + "/part-*"))(t)
 	s.addNight(2)
-	s.killAt("rename.data.after", 1, s.command("append", 2)).Want(t, -1)
+	s.killAt("rename.data.after", strings.Count(early, "rename.data.after")+1, s.command("append", 2)).Want(t, -1)
 	note := s.target + "/.weft-night-2/_committing.json" // a new note would make the next run wait for that commit
 	text := regexp.MustCompile(`"written":"\d+`).ReplaceAll(dbrig.Must(os.ReadFile(note))(t), []byte(`"written":"2020`))
 	dbrig.Must(0, os.WriteFile(note, text, 0o600))(t)
@@ -91,9 +105,10 @@ func killInCommit(t *testing.T) (s *shop, visible []string) {
 }
 
 func TestRemoveTheFilesOfAStoppedCommit(t *testing.T) {
-	s, _ := killInCommit(t)
-	k := s.askAfterKill(offersRemoval + " the 2 files of run night-2")
-	s.Says(0, "loses 2 files", k.remove...)
+	s, visible := killInCommit(t)
+	files := fmt.Sprint(len(visible), " files")
+	k := s.askAfterKill(offersRemoval + " the " + files + " of run night-2")
+	s.Says(0, "loses "+files, k.remove...)
 	s.wantRows(rowsOf(false, 1))
 	s.Says(0, "30 written", k.again...)
 	s.Says(1, "", s.command("append", 2)...)
