@@ -331,6 +331,8 @@ func (d *decision) begunElsewhere() *Verdict {
 		return waitOrRefuse(e)
 	case e.State == Aborted || !e.MustBeContinued():
 		return d.needsNewPlan()
+	case e.State == GivenUp && e.HasBegunCommit: // its files have stayed, or another run has added its rows
+		return refuse(Ended, e)
 	case e.State != Committing && !(e.IsDirect && d.hasVisibleRows(e)):
 		return d.needsNewPlan()
 	case e.State == GivenUp:
