@@ -42,6 +42,17 @@ func TestAcceptRemovesTheRowsOfAnUnfinishedRun(t *testing.T) {
 	}
 }
 
+func TestRemovedRunDoesNotBeginAgainElsewhere(t *testing.T) {
+	n, load := newSmallShift(t, "--append")
+	n.failsAtRow("3", load)
+	n.refused(1, load...)
+	n.accept("remove").want(t, 0)
+	n.run(load...).want(t, 0)
+	n.runs++ // a new state folder
+	n.weft(append(load, "--run-id", "night-1")...).want(t, 1, "a later run has given this one up")
+	n.hasRows(n.target+"/t", 3)
+}
+
 func TestAcceptRemovesOnlyTheRowsOfAFailedIncrement(t *testing.T) {
 	n, load := newSmallShift(t, "--incremental", "id", "--append")
 	n.run(load...).want(t, 0)

@@ -331,7 +331,7 @@ func (d *decision) begunElsewhere() *Verdict {
 		return waitOrRefuse(e)
 	case e.State == Aborted || !e.MustBeContinued():
 		return d.needsNewPlan()
-	case e.State == GivenUp && e.HasBegunCommit: // its files have stayed, or another run has added its rows
+	case e.State == GivenUp && (e.HasBegunCommit || d.hasSuccessor(e)): // its files have stayed, or another run has added its rows
 		return refuse(Ended, e)
 	case e.State != Committing && !(e.IsDirect && d.hasVisibleRows(e)):
 		return d.needsNewPlan()
@@ -349,6 +349,16 @@ func (d *decision) begunElsewhere() *Verdict {
 		return &Verdict{Action: Adopt, Other: e}
 	}
 	return &Verdict{Action: Replan, Other: e}
+}
+
+// hasSuccessor reports whether another run has added all rows of the same source since a load was given up.
+func (d *decision) hasSuccessor(e *Load) bool {
+	if e.IsIncremental || e.TakesNewFiles { // a new plan reads only what is missing
+		return false
+	}
+	return d.findLast(func(l *Load) bool {
+		return l.State == Committed && l.Number > e.Number && l.Part == e.Part && l.Reads == d.Reads
+	}) != nil
 }
 
 func waitOrRefuse(running *Load) *Verdict {
