@@ -92,6 +92,9 @@ func (c *Client) planSchedule(file string, o ScheduleOptions) (s *Schedule, e sc
 		return nil, e, err
 	}
 	s = c.newSchedule(cmp.Or(o.Scheduler, Cron), e.Name, e.Times.String())
+	if schedule.IsQuartz(o.At) {
+		s.Notes = append(s.Notes, fmt.Sprintf("the time %q has the form of Quartz. Its translation is %q: %s", o.At, s.At, e.Times.Words("en")))
+	}
 	switch s.Scheduler {
 	case CronJob:
 		err = c.planCronJob(s, e.Times, file, o)

@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/ui/schedule"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -61,7 +62,7 @@ passwords must be in files.`,
 	}
 	f.job.addFileFlags(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&f.At, "at", "", "the `TIMES` as in a crontab: 'minute hour day month weekday', @hourly, @daily, @weekly or @monthly")
+	flags.StringVar(&f.At, "at", "", "the `TIMES` as in a crontab: 'minute hour day month weekday', @hourly, @daily, @weekly or @monthly. Those of Quartz are translated")
 	flags.StringVar((*string)(&f.Scheduler), "for", string(client.Cron), "the `SCHEDULER`: cron, systemd, kubernetes or server")
 	flags.StringVar(&f.Zone, "zone", "", "the time zone of --at with --for server, such as Asia/Shanghai")
 	flags.BoolVar(&f.Submit, "submit", false, "run the job on the cluster, as weft submit does")
@@ -210,6 +211,9 @@ func recordScheduleCommand(file string, f *scheduleFlags) error {
 
 func scheduleText(s *client.Schedule) string {
 	text := fmt.Sprintf("installed  in %s as %s\nat         %s\n", s.Scheduler, s.Name, s.At)
+	if words := schedule.Words(s.At, "en"); words != "" {
+		text += "that is    " + words + "\n"
+	}
 	if !s.Next.IsZero() {
 		text += "next       " + s.Next.Format(nextStartLayout) + "\n"
 	}

@@ -12,18 +12,20 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
+	"github.com/weft-hadoop/weft/internal/ui/schedule"
 )
 
 // functions are those that templates can call.
 func functions(texts Catalogue, lang Language) template.FuncMap {
 	return template.FuncMap{
-		"t":        func(key string, args ...any) (string, error) { return texts.Text(lang, key, args...) },
-		"lang":     lang.String,
-		"icon":     icon,
-		"number":   Number,
-		"bytes":    Bytes,
-		"duration": func(seconds any) (string, error) { return texts.duration(lang, seconds) },
-		"time":     moment,
+		"t":            func(key string, args ...any) (string, error) { return texts.Text(lang, key, args...) },
+		"lang":         lang.String,
+		"icon":         icon,
+		"number":       Number,
+		"bytes":        Bytes,
+		"duration":     func(seconds any) (string, error) { return texts.duration(lang, seconds) },
+		"time":         moment,
+		"timesInWords": func(times string) string { return schedule.Words(times, lang.String()) },
 
 		"graph":            newGraph,
 		"worstAuditsFirst": audit.WorstFirst,

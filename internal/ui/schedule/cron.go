@@ -33,6 +33,9 @@ func cronWords(words ...string) string {
 
 // Text implements Scheduler.
 func (Cron) Text(e Entry) (string, error) {
+	if err := e.Times.refuseLastDay("cron"); err != nil {
+		return "", err
+	}
 	command := fmt.Sprintf("(umask 077; mkdir -p %s) && cd %s && env %s %s >>%s 2>&1 # %s",
 		cronWords(filepath.Dir(e.Log)), cronWords(e.Dir), cronWords(e.Environ...), cronWords(e.Command...), cronWords(e.Log), e.Name)
 	if len(command) > maxCronCommand {

@@ -27,6 +27,9 @@ type object = map[string]any
 
 // Text returns a ConfigMap and the CronJob. A comment says how to create the Secret.
 func (c CronJob) Text() (string, error) {
+	if err := c.Times.refuseLastDay("Kubernetes"); err != nil {
+		return "", err
+	}
 	metadata := object{"name": c.Name}
 	if c.Site.Namespace != "" {
 		metadata["namespace"] = c.Site.Namespace

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Times are the five fields of a crontab line.
+// Times are the five fields of a crontab line. The day may also be L, the last day of a month.
 type Times struct {
 	minute, hour, day, month, weekday field
 }
@@ -23,6 +23,14 @@ type field struct {
 func (f field) isAny() bool { return f.text == "*" }
 
 func (f field) has(value int) bool { return slices.Contains(f.values, value) }
+
+// lastDay stands for L among the values of the day.
+const lastDay = 32
+
+func (f field) withoutLastDay() field {
+	f.values = slices.DeleteFunc(slices.Clone(f.values), func(day int) bool { return day == lastDay })
+	return f
+}
 
 // list writes the values with commas, or *.
 func (f field) list(write func(int) string) string {
@@ -51,10 +59,15 @@ var fieldForms = [5]fieldForm{
 	{"weekday", 0, 7, "sun mon tue wed thu fri sat"},
 }
 
-// ParseTimes reads what all three schedulers understand in the same way.
+// ParseTimes reads what all schedulers understand in the same way, and L. It translates the times of Quartz.
 func ParseTimes(text string) (t Times, err error) {
 	short := map[string]string{"@hourly": "0 * * * *", "@daily": "0 0 * * *", "@weekly": "0 0 * * 0", "@monthly": "0 0 1 * *"}
 	words := strings.Fields(strings.ToLower(cmp.Or(short[text], text)))
+	if IsQuartz(text) {
+		if words, err = translateQuartz(words); err != nil {
+			return t, fmt.Errorf("it has the form of Quartz, and cannot be translated: %w", err)
+		}
+	}
 	if len(words) != len(fieldForms) {
 		return t, errors.New("want five fields: minute, hour, day, month and weekday")
 	}
@@ -75,6 +88,10 @@ func ParseTimes(text string) (t Times, err error) {
 func (form fieldForm) parse(text string) (field, error) {
 	f := field{text: text}
 	for part := range strings.SplitSeq(text, ",") {
+		if part == "l" && form.what == "day" {
+			f.values = append(f.values, lastDay)
+			continue
+		}
 		span, stepText, hasStep := strings.Cut(part, "/")
 		from, to, isRange := strings.Cut(span, "-")
 		first, last, step := form.value(from), form.value(to), 1
@@ -128,7 +145,7 @@ func (t Times) String() string {
 	if strings.Contains(weekday, "7") {
 		weekday = t.weekday.list(strconv.Itoa)
 	}
-	return strings.Join([]string{t.minute.text, t.hour.text, t.day.text, t.month.text, weekday}, " ")
+	return strings.Join([]string{t.minute.text, t.hour.text, strings.ToUpper(t.day.text), t.month.text, weekday}, " ")
 }
 
 // Next returns the first time after now, in its zone; zero if there is none. When summer time begins or ends, a time with a
@@ -202,24 +219,38 @@ func (t Times) nextOnTheClock(now time.Time) time.Time {
 
 func (t Times) hasDate(date time.Time) bool {
 	month, day, weekday := t.month.has(int(date.Month())), t.day.has(date.Day()), t.weekday.has(int(date.Weekday()))
+	if t.day.has(lastDay) && time.Date(date.Year(), date.Month(), date.Day()+1, 0, 0, 0, 0, time.UTC).Day() == 1 {
+		day = true
+	}
 	if t.hasBothDays() {
 		return month && (day || weekday)
 	}
 	return month && day && weekday
 }
 
+// refuseLastDay returns an error if the times have L, which the named scheduler lacks.
+func (t Times) refuseLastDay(scheduler string) error {
+	if t.day.has(lastDay) {
+		return fmt.Errorf("%s has no L for the last day of a month: use systemd or the server of a team, or start on day 1", scheduler)
+	}
+	return nil
+}
+
 // calendars returns the values of OnCalendar. In one value systemd demands both day and weekday.
 func (t Times) calendars() []string {
 	two := func(n int) string { return fmt.Sprintf("%02d", n) }
 	on := func(days string) string {
-		return fmt.Sprintf("*-%s-%s %s:%s:00", t.month.list(two), days, t.hour.list(two), t.minute.list(two))
+		return fmt.Sprintf("*-%s%s %s:%s:00", t.month.list(two), days, t.hour.list(two), t.minute.list(two))
 	}
 	var list []string
-	if t.weekday.isAny() || t.hasBothDays() {
-		list = append(list, on(t.day.list(two)))
+	if numbered := t.day.withoutLastDay(); len(numbered.values) > 0 && (t.weekday.isAny() || t.hasBothDays()) {
+		list = append(list, on("-"+numbered.list(two)))
+	}
+	if t.day.has(lastDay) {
+		list = append(list, on("~01"))
 	}
 	if !t.weekday.isAny() {
-		list = append(list, t.weekday.list(func(n int) string { return time.Weekday(n).String()[:3] })+" "+on("*"))
+		list = append(list, t.weekday.list(func(n int) string { return time.Weekday(n).String()[:3] })+" "+on("-*"))
 	}
 	return list
 }
