@@ -242,13 +242,16 @@ func mapColumns(ctx context.Context, w *abilities.Writer, source []plugins.Colum
 		return nil, nil, fmt.Errorf("map columns to the target: %w", err)
 	}
 	fails := slices.DeleteFunc(slices.Clone(findings), func(f plugins.Finding) bool { return f.Severity != plugins.Fail })
-	var texts []string
+	var texts, missing []string
 	for _, f := range fails {
 		texts = append(texts, f.Text)
+		if name, isColumn := strings.CutPrefix(f.Subject, "column "); isColumn && f.Reason == plugins.ReasonNotFound {
+			missing = append(missing, name)
+		}
 	}
 	if len(fails) > 0 {
 		return nil, findings, &plugins.Error{Class: plugins.Fatal, Reason: cmp.Or(fails[0].Reason, plugins.ReasonSchema), Hint: fails[0].Hint, Advice: fails[0].Advice,
-			Op: "map columns to the target", Err: errors.New(strings.Join(texts, "; "))}
+			Op: "map columns to the target", Err: fault.OfMissingColumns(errors.New(strings.Join(texts, "; ")), missing...)}
 	}
 	if len(target) != len(source) {
 		return nil, nil, &plugins.Error{Class: plugins.Bug,

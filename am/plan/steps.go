@@ -139,7 +139,7 @@ func readColumns(ctx context.Context, o Options, made *Result) ([]plugins.Column
 	columns, err := describe(ctx, o, made)
 	o.noteColumns(made, columns, err)
 	if err != nil {
-		return nil, err
+		return nil, fault.OfSide(fault.Source, true, err) // only the job can name a column that the source lacks
 	}
 	if err := planHistory(o, made); err != nil {
 		return nil, err
@@ -216,7 +216,7 @@ func mapToTarget(ctx context.Context, o Options, source withSource, writer *abil
 	}
 	columns, found, err := numbers.mapColumns(ctx, writer)
 	if err != nil {
-		return nil, err
+		return nil, fault.OfSide(fault.Target, source.hasTypes && len(source.Plan.Inferred) == 0, err)
 	}
 	source.Plan.Target = columns
 	source.addFindings(found)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/internal/support/unnamed"
@@ -312,7 +314,8 @@ func (w *warehouse) noColumn(name string, all []metastore.Column, hint string) e
 	} else {
 		hint = cmp.Or(guess, hint)
 	}
-	return w.fatal(plugins.ReasonSchema, hint, "it has no column %q; it has %.500s", name, strings.Join(names, ", "))
+	cause := fmt.Errorf("it has no column %q; it has %.500s", name, strings.Join(names, ", "))
+	return w.fatal(plugins.ReasonSchema, hint, "%w", fault.OfMissingColumns(cause, name))
 }
 
 // unaltered returns an error if the files of the run do not fit the table any more. Columns that were

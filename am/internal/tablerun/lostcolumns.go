@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
@@ -35,7 +36,10 @@ func (r *Run) ExplainLostColumns(ctx context.Context, final *sched.Finish) {
 			why.Reason = plugins.ReasonSchema
 			hint, q := r.lostColumnsHint(ctx)
 			why.Hint, why.Advice = hint.Fields()
-			why.Facts.Question = q
+			why.Facts.Question, why.Facts.Side = q, fault.Source
+			if len(r.plan.Inferred) == 0 { // inferred names may be values
+				why.Facts.MissingColumns = strings.Join(lost, ", ")
+			}
 			r.offerRemoval(ctx, why)
 		}
 	}, func(sched.Failure) {})

@@ -18,6 +18,11 @@ type Facts struct {
 	FrontEnd remedy.FrontEnd `json:"front_end,omitempty"`
 	// Step is the step that has failed, if all tables had their rows before it.
 	Step FailedStep `json:"step,omitempty"`
+	// Side is the source or the target, if it is known which of them has failed.
+	Side fault.Side `json:"side,omitempty"`
+	// MissingTable names a table that this side lacks. MissingColumns names columns, with commas between them. Neither has values of rows.
+	MissingTable   string `json:"missing_table,omitempty"`
+	MissingColumns string `json:"missing_columns,omitempty"`
 	// Connection is the error of a connection that could not be made, without the steps that needed it.
 	Connection string `json:"connection,omitempty"`
 	// IsAboutPassword tells a refused password from other logins, such as those with a key or a ticket.
@@ -79,6 +84,8 @@ func FactsOf(err error) (f Facts) {
 		isSaidByServer := strings.Contains(strings.ToLower(err.Error()), "password")
 		f.IsAboutPassword = isSaidByServer || remedy.Offers(remedy.OfError(err), remedy.Password)
 	}
+	f.Side, f.MissingTable = fault.SideOf(err), fault.MissingTable(err)
+	f.MissingColumns = strings.Join(fault.MissingColumns(err), ", ")
 	f.IsAboutKeptRows = changelog.IsAboutKeptRows(err)
 	f.IsLinked = errors.Is(err, ErrLinked)
 	f.BadFile = fault.BadFile(err)
@@ -96,6 +103,7 @@ func FactsOf(err error) (f Facts) {
 // Masked returns the facts without secrets.
 func (f Facts) Masked(mask func(string) string) Facts {
 	f.Connection, f.Constraint, f.BadFile = mask(f.Connection), mask(f.Constraint), mask(f.BadFile)
+	f.MissingTable, f.MissingColumns = mask(f.MissingTable), mask(f.MissingColumns)
 	return f
 }
 

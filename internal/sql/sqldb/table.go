@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/readback"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -126,7 +127,8 @@ func NoSuchTableError(t sqlconn.Table, tables [][]*string, hint string) error {
 	if near := spelling.Nearest(t.Name, names); near != "" {
 		hint = "did you mean " + near + "?"
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: "look up table " + t.String(), Hint: hint, Err: errors.New("there is no such table")}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: "look up table " + t.String(), Hint: hint,
+		Err: fault.OfMissingTable(errors.New("there is no such table"), t.Name)}
 }
 
 // ColumnIndex finds a column by its exact name, or else ignoring case; -1 if there is none.

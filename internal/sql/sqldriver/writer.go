@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
@@ -191,7 +192,8 @@ func (s *session) DescribeTable(ctx context.Context, t sqlconn.Table) (*sqldb.Ta
 	if len(found.Write.Columns) == 0 {
 		list, _ := s.ListTables(ctx, s.Query, t) // only for the hint
 		hint := cmp.Or(spelling.DidYouMean(t.Name, list), "create it; if it is there, the account may not see it")
-		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: op, Hint: hint, Err: errors.New("there is no such table")}
+		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: op, Hint: hint,
+			Err: fault.OfMissingTable(errors.New("there is no such table"), t.Name)}
 	}
 	table := &found.Write
 	table.Table = t

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
@@ -221,7 +222,7 @@ func (r *Reader) explainMissing(ctx context.Context, s Split, err error) error {
 	if near := spelling.Nearest(table.Name, names); listErr == nil && near != "" {
 		classed.Hint = "did you mean " + near + "?"
 	}
-	return err
+	return fault.OfMissingTable(err, table.Name)
 }
 
 // DescribeSchemaChange describes how the columns in the catalog differ from the plan; "" if it finds

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
@@ -15,7 +16,8 @@ import (
 // to the query. table is plugins.Setup.Table.
 func (j Job) CheckNames(table string, columns []TableColumn) error {
 	for _, f := range j.missingColumns(table, columns) {
-		return sqlconn.Fatal("", f.Reason, remedy.OfFinding(f), "%s: %s", f.Key, f.Text)
+		cause := fault.OfMissingColumns(fmt.Errorf("%s: %s", f.Key, f.Text), strings.TrimPrefix(f.Subject, "column "))
+		return sqlconn.Fatal("", f.Reason, remedy.OfFinding(f), "%w", cause)
 	}
 	return nil
 }
@@ -43,7 +45,8 @@ func (j Job) missingColumns(table string, columns []TableColumn) []plugins.Findi
 		case near != "":
 			hint = "did you mean " + near + "?"
 		}
-		f := plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonNotFound, Key: wanted.key, Text: "there is no column " + wanted.name, Hint: hint}
+		f := plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonNotFound, Key: wanted.key, Subject: "column " + wanted.name,
+			Text: "there is no column " + wanted.name, Hint: hint}
 		if wanted.key == "increColumn" && table != "" { // the other tables may have the column
 			f = f.WithAdvice(remedy.Hint("%s; %s leaves this table out, and another job can copy it", hint, remedy.Exclude.To(table)))
 		}

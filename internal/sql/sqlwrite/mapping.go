@@ -233,7 +233,7 @@ func (m Mapping) find(names []string) ([]int, []plugins.Finding) {
 		switch {
 		case at < 0:
 			f := schemaFinding(key, fmt.Sprintf("table %s has no column %s", m.Table, name), m.hint(name))
-			f.Reason = plugins.ReasonNotFound
+			f.Reason, f.Subject = plugins.ReasonNotFound, "column "+name
 			if m.Listed == nil && (name == "_id" || name == "rowkey") { // the key of a document or of a row of HBase
 				f = f.WithAdvice(remedy.Hint("%s leaves it out", remedy.Drop.To(name)))
 			}

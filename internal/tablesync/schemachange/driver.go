@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -54,7 +55,8 @@ func (d *Driver) IsToldToFollow() bool { return d.Rebuild || d.Policy == Follow 
 
 // RefuseNewColumn returns the error for a column of the source that the run must not add.
 func (d *Driver) RefuseNewColumn(name string) error {
-	return refusal(remedy.Hint("add it with %s, or leave it out with %s", remedy.Writer("schemaChange", "add"), remedy.Drop), "%s has no column %q", d.Name, name)
+	return refusal(remedy.Hint("add it with %s, or leave it out with %s", remedy.Writer("schemaChange", "add"), remedy.Drop),
+		"%w", fault.OfMissingColumns(fmt.Errorf("%s has no column %q", d.Name, name), name))
 }
 
 // NextDesign returns what the table stores for the next run; nil if the table is the user's.
