@@ -206,7 +206,7 @@ func outcomeOf(r *client.Result) scheduler.Outcome {
 	case r == nil:
 		return scheduler.Outcome{State: scheduler.Running, HasBegun: true}
 	case r.State == client.Succeeded:
-		return scheduler.Outcome{State: scheduler.Succeeded, HasBegun: true}
+		return scheduler.Outcome{State: scheduler.Succeeded, HasBegun: true, Tally: tallyOf(r)}
 	}
 	o := failure(errcode.OfReason(r.Reason), r.Cause, r.Retry)
 	o.HasBegun = true
@@ -214,6 +214,14 @@ func outcomeOf(r *client.Result) scheduler.Outcome {
 		o.State = scheduler.Killed
 	}
 	return o
+}
+
+// tallyOf returns nil if a run has not counted its rows.
+func tallyOf(r *client.Result) *scheduler.Tally {
+	if r.Uncounted != "" {
+		return nil
+	}
+	return &scheduler.Tally{Rows: r.RowsWritten, Dirty: r.RowsDirty}
 }
 
 func outcomeOfError(err error) scheduler.Outcome {

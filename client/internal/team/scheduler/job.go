@@ -102,6 +102,8 @@ type Run struct {
 	// Code and Cause describe the last failure. Cause may have values of rows.
 	Code  string `json:"code,omitempty"`
 	Cause string `json:"cause,omitempty"`
+	// Tally is nil unless the run has succeeded.
+	Tally *Tally `json:"tally,omitempty"`
 	// Unsent is the notice that is due.
 	Unsent Notice `json:"unsent,omitempty"`
 	// IsWanted says that a person has asked for the run with Run now. A pause that has begun before does not hold it.
@@ -115,6 +117,12 @@ type Run struct {
 	held   time.Time             // when the run has last waited for a parent that goes on by itself
 	isBusy bool                  // the caller has not answered an action yet
 	looked time.Time             // when the caller has last answered
+}
+
+// Tally counts the written and the dirty rows of a run. The list of a cluster lacks both.
+type Tally struct {
+	Rows  int64 `json:"rows"`
+	Dirty int64 `json:"dirty,omitempty"`
 }
 
 // Notice is a failure that the run cannot report by itself.

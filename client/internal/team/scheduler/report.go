@@ -11,6 +11,7 @@ type Outcome struct {
 	// HasDied says that a failed run has no result. MayRetry says that the cause of its failure can end by itself.
 	HasDied, MayRetry bool
 	Code, Cause       string
+	Tally             *Tally
 }
 
 // retryPauses precede the tries after a failure. A follower repeats the last one.
@@ -46,6 +47,7 @@ func (m *Machine) Report(now time.Time, a Action, o Outcome) {
 		r.HasBegun = r.HasBegun || o.HasBegun
 		r.Code = o.Code
 		r.Cause = o.Cause
+		r.Tally = o.Tally
 		m.setState(j, r, m.stateAfter(r, o, now), now)
 	}
 }
