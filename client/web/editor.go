@@ -164,7 +164,28 @@ func (e *editor) save() error {
 	if err := e.checkFileName(e.file()); err != nil {
 		return err
 	}
+	if err := e.nameCopy(); err != nil {
+		return err
+	}
 	return e.saveDraft(e.draft, e.file(), e.text)
+}
+
+// nameCopy names a job after its new file, if the user saves it under a second file name and has not changed its name.
+// Two jobs of one name would share their runs and their positions.
+func (e *editor) nameCopy() error {
+	old, file := e.draft.File(), e.file()
+	if _, err := e.jobs.Lstat(file); old == "" || old == file || err == nil { // the save refuses a file that exists
+		return nil
+	}
+	name := writtenName(e.text.String())
+	if name == "" || name != writtenName(string(e.draft.Stored())) || name == defaultName(file) {
+		return nil
+	}
+	text, err := withName(e.text.String(), defaultName(file))
+	if err == nil {
+		e.text, e.notice = e.draft.Read(text), e.call.text("editor.namedCopy", defaultName(file), name)
+	}
+	return err
 }
 
 // openDraft reads a file of the job folder. Any other file may be one with a password, so it must look like a job.

@@ -80,6 +80,9 @@ func planViewOf(p *client.Plan) planView {
 
 // startDraft runs the text. It must be that of the file, so that the run can be repeated.
 func (c *call) startDraft(e *editor) error {
+	if err := e.nameCopy(); err != nil {
+		return err
+	}
 	j, err := e.load()
 	if err == nil {
 		err = e.save()
