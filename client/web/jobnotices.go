@@ -28,7 +28,7 @@ func (c *call) noticesOf(file string) *jobNotices {
 		return nil
 	}
 	t := client.NewJobText(string(text))
-	return &jobNotices{c.client.NoticeReceivers(j), !c.options.ReadOnly && t.IsValid() && t.IsNative()}
+	return &jobNotices{c.client.NoticeReceivers(j), !c.options.ReadOnly && t.IsValid()}
 }
 
 func (c *call) testNotices() error {
@@ -86,6 +86,9 @@ func (c *call) editSeenFile(edit func(*client.Draft, *client.JobText) error) err
 	d, t, err := c.client.OpenDraft(file, text)
 	if err != nil {
 		return err
+	}
+	for name, value := range c.loadOptionsFor(file, nil).Params {
+		d.SetParam(name, value)
 	}
 	if err := edit(d, t); err != nil {
 		return err
