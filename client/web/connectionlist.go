@@ -22,13 +22,25 @@ type shownConnection struct {
 	System system
 	// IsOwn says that the user can change it, and IsStored that weft keeps its password.
 	IsOwn, IsStored bool
+	// Jobs are the files that name it.
+	Jobs []string
+}
+
+// SomeJobs names the first few jobs, for the question before a removal.
+func (s shownConnection) SomeJobs() string {
+	const few = 10
+	if len(s.Jobs) > few {
+		return strings.Join(s.Jobs[:few], ", ") + ", …"
+	}
+	return strings.Join(s.Jobs, ", ")
 }
 
 func (c *call) shownConnections() (list []shownConnection) {
+	jobs := c.jobsOfConnections()
 	for _, named := range c.client.Connections() {
 		named.Origin = c.shortPath(named.Origin)
 		isStored := strings.Contains(named.Password, "/secrets/connection-")
-		list = append(list, shownConnection{named, systemOfURL(named.URL), c.client.CanEditConnection(named.Name), isStored})
+		list = append(list, shownConnection{named, systemOfURL(named.URL), c.client.CanEditConnection(named.Name), isStored, jobs[named.Name]})
 	}
 	return list
 }

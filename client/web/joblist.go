@@ -26,6 +26,7 @@ type listedFile struct {
 	*client.JobSummary
 	File    string
 	Digest  string // of the text that JobSummary describes
+	names   jobNames
 	size    int64
 	changed time.Time
 }
@@ -71,7 +72,7 @@ func (s *Server) listFile(name string, before listedFile) listedFile {
 	if err != nil {
 		return listedFile{}
 	}
-	return listedFile{s.client.Summarize(name, text), name, seenDigest(text), info.Size(), info.ModTime()}
+	return listedFile{s.client.Summarize(name, text), name, seenDigest(text), namesIn(text), info.Size(), info.ModTime()}
 }
 
 // listedJob is a row of the list of jobs.
@@ -84,12 +85,10 @@ type listedJob struct {
 
 func (c *call) jobList() error {
 	files, search := c.jobFiles(), c.r.URL.Query().Get("q")
-	found := searchFor(search)
-	isOther := func(f listedFile) bool {
-		return !found(f.File, f.Name, f.Source, f.Target, f.From.Address(), f.To.Address())
-	}
-	shown, p := pageOf(c, slices.DeleteFunc(slices.Clone(files.items), isOther), rowsOfList)
 	runs, g := c.allRuns()
+	isFound := c.jobSearch(search, files.items, runs)
+	isOther := func(f listedFile) bool { return !isFound(f) }
+	shown, p := pageOf(c, slices.DeleteFunc(slices.Clone(files.items), isOther), rowsOfList)
 	positions, more := c.allPositions()
 	g.LocalPending, g.ClusterPending = g.LocalPending || more.LocalPending || !files.ready, g.ClusterPending || more.ClusterPending
 	g.Local, g.Cluster = cmp.Or(c.problemOf(files.err), g.Local, more.Local), cmp.Or(g.Cluster, more.Cluster)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 )
 
 func jobPageRoutes() []route {
@@ -43,6 +44,11 @@ type jobView struct {
 	Notices       *jobNotices
 	// Planned is nil without a team.
 	Planned *plannedRuns
+}
+
+// HasBegunRuns reports whether the scheduler knows a run with a folder. The list of runs may be older than that run.
+func (v *jobView) HasBegunRuns() bool {
+	return v.Planned != nil && slices.ContainsFunc(v.Planned.Runs, func(r *scheduler.Run) bool { return r.HasBegun })
 }
 
 // shownJob returns the job that the request names.

@@ -81,5 +81,8 @@ func (c *call) follow(r route) error {
 	if err := c.need(role); err != nil {
 		return err
 	}
+	if c.team != nil { // the pages of a team show the times that its schedules have
+		c.kit.SetZone(c.team.dispatcher.UsualZone())
+	}
 	return c.withAudit(r)
 }

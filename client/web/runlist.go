@@ -61,11 +61,11 @@ type listPage struct {
 }
 
 // list answers with a page, or for ui.js with its part that changes.
-func (c *call) list(section, template string, data any) error {
+func (c *call) list(section, template string, data any, scripts ...string) error {
 	if c.isFragment() {
 		return c.fragment(template+".live", data)
 	}
-	return c.page(view{Title: c.text("layout." + section), Section: section, Template: template, Data: data})
+	return c.page(view{Title: c.text("layout." + section), Section: section, Template: template, Data: data, Scripts: scripts})
 }
 
 func (c *call) runList() error {

@@ -212,7 +212,8 @@ func (c *call) readStatus(v *runView) (err error) {
 	} else if err != nil {
 		return err
 	}
-	v.Status = forUser(c, v.Status)
+	whole := v.Status
+	v.Status = forUser(c, whole)
 	if v.Backend == client.Local && v.Status.State == string(client.Accepted) { // it waits in no queue
 		v.Status.State = string(client.Running)
 	}
@@ -228,6 +229,8 @@ func (c *call) readStatus(v *runView) (err error) {
 		v.Failure = v.failureOf(r)
 		if c.seesValues() {
 			v.Failure.Connections = c.refusedConnections(v)
+		} else if r.State == client.Failed {
+			v.Failure.Named = c.causeText(causeOfResult(whole.Result, v.from, v.to))
 		}
 		v.Failure.Code = cmp.Or(code, v.Failure.Code)
 	}

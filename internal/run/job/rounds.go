@@ -56,11 +56,13 @@ func (t RoundTotal) Rows() int64 {
 
 // RoundEnd is how one round has ended. The folder of its run has the whole Result.
 type RoundEnd struct {
-	Number int64          `json:"number"`
-	RunID  string         `json:"run_id"`
-	State  State          `json:"state"`
-	Cause  string         `json:"cause,omitempty"`
+	Number int64  `json:"number"`
+	RunID  string `json:"run_id"`
+	State  State  `json:"state"`
+	Cause  string `json:"cause,omitempty"`
+	// Reason classes the cause. Table is the failed table that the cause is about, in a job with many tables.
 	Reason plugins.Reason `json:"reason,omitempty"`
+	Table  string         `json:"table,omitempty"`
 	Hint   string         `json:"hint,omitempty"`
 	// Advice has the remedies of Hint as data.
 	Advice plugins.Advice `json:"advice,omitzero"`
@@ -89,7 +91,7 @@ func (r *Rounds) End(result *Result, at time.Time) {
 	if len(failed) > 0 {
 		t := WithOwnCause(failed)[0]
 		r.Last.Cause, r.Last.Facts = result.Cause+"; table "+t.Table+": "+t.Cause, t.Facts
-		r.Last.Hint, r.Last.Advice = t.Hint, t.Advice
+		r.Last.Reason, r.Last.Table, r.Last.Hint, r.Last.Advice = t.Reason, t.Table, t.Hint, t.Advice
 	}
 	if result.State == StateSucceeded {
 		r.LastSuccess = r.Last.Ended

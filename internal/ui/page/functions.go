@@ -24,7 +24,6 @@ func functions(texts Catalogue, lang Language) template.FuncMap {
 		"number":       Number,
 		"bytes":        Bytes,
 		"duration":     func(seconds any) (string, error) { return texts.duration(lang, seconds) },
-		"time":         moment,
 		"timesInWords": func(times string) string { return schedule.Words(times, lang.String()) },
 
 		"graph":            newGraph,
@@ -116,13 +115,4 @@ func (c Catalogue) duration(lang Language, seconds any) (string, error) {
 	default:
 		return c.Text(lang, "time.hours", n/3600, n/60%60)
 	}
-}
-
-// moment formats a time in the zone of this machine.
-func moment(t time.Time) template.HTML {
-	if t.IsZero() {
-		return unknown
-	}
-	t = t.Local()
-	return template.HTML(`<time datetime="` + t.Format(time.RFC3339) + `" title="UTC` + t.Format("-07:00") + `">` + t.Format(time.DateTime) + `</time>`)
 }

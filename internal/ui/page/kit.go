@@ -9,6 +9,8 @@ import (
 	"html/template"
 	"io/fs"
 	"sync"
+	"sync/atomic"
+	"time"
 )
 
 //go:embed templates texts styles
@@ -20,6 +22,7 @@ type Kit struct {
 	texts     func() (Catalogue, error)
 	style     func() (string, error)
 	templates [len(languageTags)]func() (*template.Template, error)
+	zone      atomic.Pointer[time.Location]
 }
 
 // NewKit returns the kit of this package's files and those of more sources.
@@ -58,7 +61,7 @@ func (k *Kit) parse(lang Language) (*template.Template, error) {
 	if err != nil {
 		return nil, err
 	}
-	set := template.New("").Funcs(functions(texts, lang))
+	set := template.New("").Funcs(functions(texts, lang)).Funcs(k.timeFunctions())
 	return set, k.Files("templates/*.html", func(_ string, content []byte) error {
 		_, err := set.Parse(string(content))
 		return err

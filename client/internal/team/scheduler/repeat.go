@@ -1,0 +1,36 @@
+package scheduler
+
+import "time"
+
+// Repeat gives the failed and killed planned runs of a job a new try under their ids, and ends the pauses before its retries.
+// It leaves out the days before since. It returns the number of runs that it has made ready.
+func (m *Machine) Repeat(now time.Time, file, by string, since time.Time) (ready int) {
+	j := m.change(file)
+	for i, r := range j.Runs {
+		hasEndedBadly := j.Schedule != nil && r.Kind.IsPlanned() && (r.State == Failed || r.State == Killed)
+		isMissing := j.IsOwed(r) && !r.Planned.Before(since) || j.IgnoresDate && i == len(j.Runs)-1
+		switch {
+		case r.State == Waiting && r.Failures+r.Deaths > 0:
+			r.Due = now
+		case hasEndedBadly && isMissing:
+			j.Runs[i] = j.retryOf(r, by, now)
+		default:
+			continue
+		}
+		ready++
+	}
+	return ready
+}
+
+// retryOf returns a new try of a run. It replaces no rows, even if an editor has asked the last try for that.
+func (j *Job) retryOf(old *Run, by string, now time.Time) *Run {
+	r := &Run{ID: old.ID, Kind: BackFill, State: Waiting, Planned: old.Planned, By: by, OnCluster: old.OnCluster, HasBegun: old.HasBegun,
+		NeedsEmpty: old.NeedsEmpty || old.Again != "", Due: now, Changed: now}
+	if j.IgnoresDate {
+		r.Kind = Scheduled
+	}
+	if !old.HasBegun {
+		r.OnCluster = j.Schedule.Submit
+	}
+	return r
+}
