@@ -39,22 +39,20 @@ var (
 	yamlJob  = lazyregexp.New(`(?m)^["']?job["']?[ \t]*:`)
 )
 
-// withName returns the text of a job with a name, and otherwise as it is. An unusual form of YAML stays unchanged.
+// withName returns the text of a draft with a name, and otherwise as it is. An unusual form of YAML stays unchanged.
 func withName(text, name string) (string, error) {
 	name = client.Literal(name)
-	plain := strings.TrimPrefix(text, "\ufeff")
-	mark := text[:len(text)-len(plain)]
-	t := client.NewJobText(plain)
+	t := client.NewJobText(text)
 	if !t.IsYAML() {
 		err := t.Set(client.JobPath{"name"}, name)
-		return mark + t.String(), err
+		return t.String(), err
 	}
-	line := "name: " + jsontree.Quote(name)
-	if at := yamlName().FindStringIndex(plain); at != nil {
-		return mark + plain[:at[0]] + line + plain[at[1]:], nil
+	line := "name: " + `"` + jsontree.Quote(name) + `"`
+	if at := yamlName().FindStringIndex(text); at != nil {
+		return text[:at[0]] + line + text[at[1]:], nil
 	}
-	if at := yamlJob().FindStringIndex(plain); at != nil {
-		return mark + plain[:at[0]] + line + "\n" + plain[at[0]:], nil
+	if at := yamlJob().FindStringIndex(text); at != nil {
+		return text[:at[0]] + line + "\n" + text[at[0]:], nil
 	}
 	return text, nil
 }

@@ -60,15 +60,15 @@ func (names *jobNames) addTables(key string, n *jsontree.Node) {
 	}
 }
 
-// runTables has the tables of the newest run of a job with many tables.
-type runTables struct {
+// tablesOfRun has the tables of the newest run of a job with many tables.
+type tablesOfRun struct {
 	job, run string
 	tables   []string
 }
 
 // listedTables has the tables of runs on both back ends.
 type listedTables struct {
-	local, cluster listing[runTables]
+	local, cluster listing[tablesOfRun]
 }
 
 func (l *listedTables) close() {
@@ -103,19 +103,19 @@ func (s *Server) tablesOfRuns(files []listedFile, runs []listedRun) map[string][
 		}
 	}
 	state := stateOf[listedTables](s)
-	all, _ := fromBoth(s, &state.local, &state.cluster, func(ctx context.Context, on client.Backend) ([]runTables, error) {
-		known := map[string]runTables{}
+	all, _ := fromBoth(s, &state.local, &state.cluster, func(ctx context.Context, on client.Backend) ([]tablesOfRun, error) {
+		known := map[string]tablesOfRun{}
 		for _, r := range slices.Concat(state.local.items(), state.cluster.items()) {
 			known[r.run] = r
 		}
-		list := make([]runTables, len(newest))
+		list := make([]tablesOfRun, len(newest))
 		return list, parallel.Each(ctx, concurrentReports, newest, func(ctx context.Context, i int, r listedRun) error {
 			if r.Backend != string(on) {
 				return nil
 			}
 			list[i] = known[r.RunID]
 			if list[i].run == "" {
-				list[i] = s.readRunTables(ctx, r)
+				list[i] = s.readTablesOfRun(ctx, r)
 			}
 			return nil
 		})
@@ -127,17 +127,17 @@ func (s *Server) tablesOfRuns(files []listedFile, runs []listedRun) map[string][
 	return byJob
 }
 
-// readRunTables returns the zero value if the run may still list its tables, or cannot be read.
-func (s *Server) readRunTables(ctx context.Context, listed listedRun) runTables {
+// readTablesOfRun returns the zero value if the run may still list its tables, or cannot be read.
+func (s *Server) readTablesOfRun(ctx context.Context, listed listedRun) tablesOfRun {
 	run, err := s.client.Find(ctx, listed.RunID, client.FindOptions{Backend: client.Backend(listed.Backend)})
 	if err != nil {
-		return runTables{}
+		return tablesOfRun{}
 	}
 	tables, err := run.Tables(ctx)
 	if err != nil || len(tables) == 0 && !listed.State.Final() {
-		return runTables{}
+		return tablesOfRun{}
 	}
-	found := runTables{job: listed.Job, run: listed.RunID}
+	found := tablesOfRun{job: listed.Job, run: listed.RunID}
 	for _, t := range tables {
 		found.tables = append(found.tables, t.Table, t.Target)
 	}

@@ -73,7 +73,7 @@ func New(o Options) (*Server, error) {
 	s.options = o
 	routes := allRoutes()
 	if o.Team != nil {
-		routes = slices.Concat(routes, teamRoutes(), passwordRoutes(), monitorRoutes(), manyJobsRoutes())
+		routes = slices.Concat(routes, teamRoutes(), passwordRoutes(), monitorRoutes(), manyJobsRoutes(), jobFileRoutes())
 		if s.team, err = s.openTeam(*o.Team); err != nil {
 			_ = s.jobs.Close() // it was only read
 			return nil, err

@@ -108,6 +108,7 @@ var (
 		"GET /api/v1/runs", "GET /api/v1/runs/{id}", "GET /api/v1/runs/{id}/tables", "GET /api/v1/runs/{id}/history",
 		"GET /api/v1/schedules", "GET /api/v1/schedules/{file}"}
 	routesOfOperators = []string{"POST /runs", "POST /runs/{id}/kill", "POST /runs/{id}/resume", "POST /job/pause", "POST /job/continue",
+		"POST /jobs/pause", "POST /jobs/continue", "POST /jobs/run-again", "POST /jobs/back-fill",
 		"POST /job/cancel", "POST /job/back-fill", "POST /api/v1/runs", "POST /api/v1/runs/{id}/kill", "POST /api/v1/runs/{id}/resume",
 		"POST /api/v1/schedules/{file}/pause", "POST /api/v1/schedules/{file}/continue", "POST /api/v1/schedules/{file}/cancel",
 		"POST /api/v1/schedules/{file}/run", "POST /api/v1/schedules/{file}/back-fill"}

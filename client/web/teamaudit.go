@@ -19,7 +19,7 @@ func (c *call) record(event audit.Event, subject string) error {
 }
 
 // auditedFields are the fields of a form or a query that the audit log records. They name the subject of a request, and have no secret.
-var auditedFields = []string{"file", "name", "table", "step", "permit", "values", "version", "at", "zone", "first", "last", "replace"}
+var auditedFields = []string{"file", "name", "table", "step", "permit", "values", "version", "at", "zone", "first", "last", "replace", "to"}
 
 // subject describes what the request is about.
 func (c *call) subject() string {

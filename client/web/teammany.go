@@ -194,6 +194,11 @@ func (c *call) runAgain(j *homeJob) (jobAnswer, error) {
 	case c.belongsToSchedule(j.File, loaded):
 		return c.leftAlone("many.noFailedDay"), nil
 	case !mayAppend:
+		release := c.team.dispatcher.Claim(j.File)
+		if release == nil {
+			return c.leftAlone("many.isActive"), nil
+		}
+		defer release()
 		_, err = c.start(j.File, loaded, client.StartOptions{Backend: on})
 		return c.done("many.started"), err
 	case !j.isIn("failed") || j.Lead.key.id == "":

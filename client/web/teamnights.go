@@ -39,6 +39,8 @@ type homeJob struct {
 	Follower *followerReport
 	// Cause and Code describe a failure. Only the jobs on the page get them.
 	Cause, Code string
+	// Parents has the jobs that hold a run back, each once.
+	Parents []scheduler.Wait
 	// OtherZone is the zone of the schedule, unless the pages have the same.
 	OtherZone string
 
@@ -281,8 +283,13 @@ func (c *call) addCauses(jobs []*homeJob) {
 	}
 }
 
-// explain gives a job that has failed its cause.
+// explain says why a job waits, or has failed.
 func (c *call) explain(j *homeJob) {
+	for _, w := range j.Waits() {
+		if !slices.ContainsFunc(j.Parents, func(other scheduler.Wait) bool { return other.File == w.File }) {
+			j.Parents = append(j.Parents, w)
+		}
+	}
 	if !j.isIn("failed") || j.Look == "killed" {
 		return
 	}

@@ -3,6 +3,7 @@
 package browser
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -262,10 +263,10 @@ func TestTourOfATeam(t *testing.T) {
 
 	viewer := m.logIn("viewer")
 	viewer.WaitText("#nights tbody tr", "returns", "Failed")
-	viewer.stop("team")
+	viewer.stop("team-viewer")
 	viewer.Language("zh-CN")
 	viewer.language = "zh-CN"
-	viewer.stop("team")
+	viewer.stop("team-viewer")
 	viewer.Go(follower)
 	viewer.stop("team-run")
 	if n := viewer.Count("main button:not(#alerts button)"); n > 0 {
@@ -362,4 +363,80 @@ func TestFollowerOfATeamOnYARNTakesANewPassword(t *testing.T) {
 	m.await("a round with the new password", func() bool { return m.hasRows("mirror", 6002) })
 	operator.Click("#kill")
 	m.await("the end of the follower", func() bool { return strings.Contains(m.stored("runs"), `"state": "killed"`) })
+}
+
+func TestTourOfARepairedNight(t *testing.T) {
+	m := newTeam(t, nil, "team_night")
+	t.Cleanup(m.killRuns)
+	execute := func(statements ...string) {
+		for _, statement := range statements {
+			_, err := m.rig.DB.Admin().ExecContext(t.Context(), strings.ReplaceAll(statement, "DB.", m.schema+"."))
+			m.must(err)
+		}
+	}
+	execute("CREATE TABLE DB.refunds (id int)", "CREATE TABLE DB.visits_today SELECT * FROM DB.orders WHERE day < UTC_DATE() - INTERVAL 2 DAY OR id < 200")
+	files := []string{"shop/sales", "shop/refunds", "shop/returns", "web/visits"}
+	for _, file := range files {
+		name := filepath.Base(file)
+		m.addJob(name, cmp.Or(map[string]string{"returns": "sent_back", "visits": "visits_today"}[name], "orders"), "")
+		m.must(os.MkdirAll(filepath.Join(m.jobs, filepath.Dir(file)), 0o700))
+		m.must(os.Rename(filepath.Join(m.jobs, name+".json"), filepath.Join(m.jobs, file+".json")))
+	}
+	m.weft("sync", "shop/orders", "shop/mirror", "--every", "1s", "--save", "mirror.json").Want(t, 0)
+	m.scheduleSince(5, []string{"shop/sales", "web/visits"})
+	m.serve()
+	m.await("the good nights", func() bool { return m.succeeded() == 10 })
+	for _, file := range files[1:3] {
+		m.weft("schedule", file+".json", "--for", "server", "--at", time.Now().UTC().Add(12*time.Hour).Format("0 15 * * *"), "--zone", "UTC", "--install").Want(t, 0)
+	}
+
+	operator := m.logIn("operator")
+	for _, file := range []string{"shop/refunds", "shop/returns", "mirror"} {
+		operator.Go("/job?file=" + file + ".json")
+		operator.Click("#run-now")
+		operator.Wait(query("#planned, #started-by"))
+	}
+	for _, language := range []string{"zh-CN", "en"} {
+		operator.Language(language)
+		operator.language = language
+		operator.Go("/?group=folder")
+		operator.Wait(query(".night-lag"))
+		operator.WaitText("#nights", map[string][]string{
+			"en":    {"refunds: The target has no column day", "The source has no table sent_back", "usually 300"},
+			"zh-CN": {"refunds：目标端没有字段 day", "源端没有表 sent_back", "通常 300"}}[language]...)
+		operator.stop("team")
+	}
+	execute("ALTER TABLE DB.refunds ADD day date", "CREATE TABLE DB.sent_back SELECT * FROM DB.orders")
+	operator.Type("#search", "sent_back")
+	operator.Wait(`document.querySelectorAll("[name=job]").length === 1`)
+	operator.Go("/?state=failed")
+	operator.Click("#choose-all")
+	operator.WaitText("#many-count", "2")
+	operator.Click("#run-again")
+	operator.WaitText("#many-answer", "Done for 2 of 2")
+	m.await("the repair", func() bool { return m.hasRows("refunds", 300) && m.hasRows("returns", 300) })
+
+	operator.Go("/")
+	operator.Click(`[value="shop/sales.json"]`)
+	operator.Click(`[value="mirror.json"]`)
+	Eval[bool](operator.Page, query("#nights")+`.dataset.old = "1"; true`)
+	operator.Wait(`!` + query("#nights") + `.dataset.old`) // the choice outlasts a poll
+	operator.Click("#pause-jobs")
+	operator.WaitText("#many-answer", "Done for 1 of 2", "It has no schedule")
+	operator.WaitText("#nights", "paused by operator")
+	operator.stop("team-many")
+	operator.Click("#many-close")
+	operator.Wait(query("#many-bar") + ".hidden")
+
+	editor := m.logIn("editor")
+	editor.Go("/job?file=shop/sales.json")
+	editor.Click("#rename summary")
+	editor.Type("#rename-to", "finance/turnover")
+	editor.stop("team-rename")
+	editor.Click("#rename-job")
+	editor.WaitText(".page-head", "finance/turnover.json")
+	editor.WaitText("#paused", "operator")
+	editor.Click("#rename summary")
+	editor.Click("#delete-job")
+	editor.Wait(`document.querySelectorAll("[name=job]").length === 4`)
 }

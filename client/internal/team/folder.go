@@ -5,6 +5,7 @@
 //	   audit/2026-03.jsonl who did what                       package audit
 //	   versions/           earlier texts of the jobs          package versions
 //	   schedules.json      when the jobs run                  this package, because weft schedule writes it too
+//	   renaming.json       a rename that has not ended        package dispatch
 //	   runs/               the planned and the watched runs   package dispatch, by the rules of package scheduler
 //	   probe.json          the last test of the disk          package dispatch
 package team

@@ -13,7 +13,8 @@ import (
 
 // The search for job files has limits, because the job folder may be a whole home folder.
 const (
-	deepestFolder = 4
+	// DeepestFolder is the number of folders that the path of a job file may have.
+	DeepestFolder = 4
 	mostEntries   = 100_000
 )
 
@@ -28,7 +29,7 @@ func WalkJobFiles(ctx context.Context, folder fs.FS, visit func(name string)) er
 			problem := errcode.New(errcode.Usage, "list the jobs", fmt.Errorf("the job folder has more than %d files", mostEntries))
 			problem.Hint = "start weft ui in a folder that has only jobs"
 			return problem
-		case entry.IsDir() && (err != nil || entry.Name()[0] == '.' || strings.Count(name, "/") >= deepestFolder):
+		case entry.IsDir() && (err != nil || entry.Name()[0] == '.' || strings.Count(name, "/") >= DeepestFolder):
 			return fs.SkipDir
 		case entry.Name()[0] != '.' && jobfile.HasExtension(name):
 			visit(name)

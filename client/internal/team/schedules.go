@@ -65,3 +65,19 @@ func (f Folder) StoredJob(file string) (*scheduler.Job, error) {
 	j.File = file
 	return &j, err
 }
+
+// RenameSchedule gives the schedule of a job file to another name, also in the schedules that wait for it.
+func (f Folder) RenameSchedule(from, to string) error {
+	return Update(f.Path(schedulesName), func(all *map[string]*scheduler.Schedule) error {
+		if s := (*all)[from]; s != nil {
+			(*all)[to] = s
+			delete(*all, from)
+		}
+		for file, s := range *all {
+			if s != nil {
+				(*all)[file] = s.WithRenamedParent(from, to)
+			}
+		}
+		return nil
+	})
+}

@@ -174,6 +174,9 @@ func (d *Dispatcher) ReadSchedules() error { return d.readSchedules(true) }
 func (d *Dispatcher) readSchedules(mustWalk bool) error {
 	d.reading.Lock()
 	defer d.reading.Unlock()
+	if err := d.completeRename(); err != nil {
+		return err
+	}
 	schedules, err := d.o.Folder.Schedules()
 	if err != nil {
 		return err

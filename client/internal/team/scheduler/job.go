@@ -8,6 +8,10 @@ import (
 // Job is the stored state of one job file.
 type Job struct {
 	File string `json:"file"`
+	// FirstFile is set if the job was renamed. No new job of that name may get its run ids.
+	FirstFile string `json:"first_file,omitempty"`
+	// RunName, if set, begins the ids of the planned runs, whatever the file and the schedule say. It must never change.
+	RunName string `json:"run_name,omitempty"`
 	// Schedule is nil if only people start the job.
 	Schedule *Schedule `json:"schedule,omitempty"`
 	// Next is the first planned time that has no run yet.

@@ -40,7 +40,7 @@ func New(c Config, stored []*Job) *Machine {
 // change returns a job that the caller is going to change. It adds an unknown one.
 func (m *Machine) change(file string) *Job {
 	if m.jobs[file] == nil {
-		m.jobs[file] = &Job{File: file}
+		m.jobs[file] = &Job{File: file, RunName: m.freeRunName(file)}
 	}
 	m.unstored[file] = true
 	return m.jobs[file]

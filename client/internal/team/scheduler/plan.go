@@ -102,7 +102,7 @@ func (m *Machine) plan(j *Job, now time.Time) {
 		m.change(j.File)
 		planned := j.Next
 		j.Next = s.Next(planned)
-		id := s.runID(j.File, planned)
+		id := j.runID(planned)
 		if j.IgnoresDate && !j.Next.After(now) || j.find(id) != nil {
 			continue
 		}
@@ -243,7 +243,7 @@ func (m *Machine) RunLatest(now time.Time, file, by string) bool {
 		r.IsLatest = true
 		j.put(r)
 	}
-	latestID := j.Schedule.runID(j.File, latest)
+	latestID := j.runID(latest)
 	for _, r := range j.Runs {
 		if !r.State.IsFinal() && (r.Kind == Scheduled || r.ID == latestID) {
 			r.IsWanted = true
@@ -258,7 +258,7 @@ func (m *Machine) RunLatest(now time.Time, file, by string) bool {
 // backFillOf returns nil if a planned time needs no further run. Somebody else may have loaded a time that the server has
 // never planned, so its run needs an empty target.
 func (j *Job) backFillOf(planned time.Time, days Days, now time.Time) *Run {
-	r := &Run{ID: j.Schedule.runID(j.File, planned), Kind: BackFill, State: Waiting, Planned: planned, By: days.By,
+	r := &Run{ID: j.runID(planned), Kind: BackFill, State: Waiting, Planned: planned, By: days.By,
 		OnCluster: j.Schedule.Submit, NeedsEmpty: true, Due: now, Changed: now}
 	if old := j.find(r.ID); old != nil {
 		if !old.State.IsFinal() || old.State == Succeeded && !days.Replaces {

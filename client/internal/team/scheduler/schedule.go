@@ -1,7 +1,6 @@
 package scheduler
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -96,8 +95,7 @@ func (s *Schedule) firstOn(date time.Time) time.Time {
 func dayOf(t time.Time) string { return t.Format("20060102") }
 
 // runID has only the day if the job runs once a day. So a new time of day does not load that day again.
-func (s *Schedule) runID(file string, planned time.Time) string {
-	name := cmp.Or(s.RunName, plainRunName(file))
+func (s *Schedule) runID(name string, planned time.Time) string {
 	if s.times.IsOncePerDay() {
 		return name + "-at-" + dayOf(planned)
 	}

@@ -86,7 +86,35 @@ func (s *Store) Replace(file string, old []byte, author string, save func() ([]b
 	return s.add(file, text, author)
 }
 
+// Move gives the versions of a file to another name. They follow those of a deleted job of that name. It may be repeated after an error.
+func (s *Store) Move(from, to string) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	numbers, err := s.Numbers(from)
+	if err != nil {
+		return err
+	}
+	for _, number := range slices.Backward(numbers) {
+		version, err := s.Get(from, number)
+		if err == nil {
+			err = s.addVersion(to, version)
+		}
+		if err == nil {
+			err = os.Remove(s.path(from, number))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (s *Store) add(file string, text []byte, author string) error {
+	return s.addVersion(file, Version{Time: time.Now().UTC(), Author: author, Text: text})
+}
+
+// addVersion gives a version the next number, unless the newest one has its text.
+func (s *Store) addVersion(file string, next Version) error {
 	numbers, err := s.Numbers(file)
 	if err != nil {
 		return err
@@ -94,11 +122,11 @@ func (s *Store) add(file string, text []byte, author string) error {
 	var newest Version
 	if len(numbers) > 0 {
 		newest, err = s.Get(file, numbers[0])
-		if err != nil || bytes.Equal(newest.Text, text) {
+		if err != nil || bytes.Equal(newest.Text, next.Text) {
 			return err
 		}
 	}
-	next := Version{Number: newest.Number + 1, Time: time.Now().UTC(), Author: author, Text: text}
+	next.Number = newest.Number + 1
 	if err := team.Write(s.path(file, next.Number), next); err != nil {
 		return err
 	}
