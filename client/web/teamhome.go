@@ -54,10 +54,12 @@ func (j *homeJob) Base() string { return path.Base(j.File) }
 // homeFilter selects and arranges the jobs. An empty field selects all.
 type homeFilter struct {
 	Search, State string
-	// Folder includes the folders below it.
+	// Folder includes the folders below it. topFolder selects the jobs that are in none.
 	Folder    string
 	IsGrouped bool
 }
+
+const topFolder = "."
 
 func homeFilterOf(query url.Values) homeFilter {
 	return homeFilter{query.Get("q"), query.Get("state"), query.Get("folder"), query.Get("group") != ""}
@@ -82,7 +84,14 @@ func (c *call) foundJobs(all []*homeJob, f homeFilter) []*homeJob {
 		runs, _ = c.allRuns() // homeJobs has the same gaps
 	}
 	isFound := c.jobSearch(f.Search, c.jobFiles().items, runs)
-	return slices.DeleteFunc(slices.Clone(all), func(j *homeJob) bool { return !strings.HasPrefix(j.File, f.Folder) || !isFound(j.file) })
+	return slices.DeleteFunc(slices.Clone(all), func(j *homeJob) bool { return !f.hasFolderOf(j) || !isFound(j.file) })
+}
+
+func (f homeFilter) hasFolderOf(j *homeJob) bool {
+	if f.Folder == topFolder {
+		return j.Folder() == ""
+	}
+	return strings.HasPrefix(j.File, f.Folder)
 }
 
 // arrange removes the jobs that lack the state of the filter, and sorts the others.
@@ -100,6 +109,22 @@ func (f homeFilter) arrange(jobs []*homeJob) []*homeJob {
 	return jobs
 }
 
+// jobsOfLargeFolder is how many jobs of each folder a long list shows if it is grouped.
+const jobsOfLargeFolder = 5
+
+// shorten keeps only the most urgent jobs of each folder in a long list, or one folder would hide the failures of the others.
+// The folder of the filter keeps all its jobs.
+func (f homeFilter) shorten(jobs []*homeJob) []*homeJob {
+	if !f.IsGrouped || len(jobs) <= rowsOfList {
+		return jobs
+	}
+	counts := map[string]int{}
+	return slices.DeleteFunc(slices.Clone(jobs), func(j *homeJob) bool {
+		counts[j.Folder()]++
+		return counts[j.Folder()] > jobsOfLargeFolder && cmp.Or(j.Folder(), topFolder) != f.Folder
+	})
+}
+
 // homeSection has the jobs of one folder that are on the page. The counts are those of all pages.
 type homeSection struct {
 	Folder, Link  string
@@ -107,18 +132,26 @@ type homeSection struct {
 	Jobs          []*homeJob
 }
 
+// More counts the jobs of the folder that the page lacks.
+func (s *homeSection) More() int { return max(s.Count-len(s.Jobs), 0) }
+
 func (f homeFilter) sections(all, shown []*homeJob) (sections []*homeSection) {
 	if !f.IsGrouped {
 		return []*homeSection{{Jobs: shown}}
 	}
 	byFolder := map[string]*homeSection{}
 	for _, j := range shown {
-		f.Folder = j.Folder()
-		if byFolder[f.Folder] == nil {
-			byFolder[f.Folder] = &homeSection{Folder: f.Folder, Link: f.link()}
-			sections = append(sections, byFolder[f.Folder])
+		folder := j.Folder()
+		if byFolder[folder] == nil {
+			own := f
+			own.Folder = cmp.Or(folder, topFolder)
+			byFolder[folder] = &homeSection{Folder: folder}
+			if own != f {
+				byFolder[folder].Link = own.link()
+			}
+			sections = append(sections, byFolder[folder])
 		}
-		byFolder[f.Folder].Jobs = append(byFolder[f.Folder].Jobs, j)
+		byFolder[folder].Jobs = append(byFolder[folder].Jobs, j)
 	}
 	for _, j := range all {
 		if s := byFolder[j.Folder()]; s != nil {
@@ -175,7 +208,7 @@ func (c *call) teamHome() error {
 	jobs := c.foundJobs(all, filter)
 	tiles := c.homeTiles(jobs, filter)
 	jobs = filter.arrange(jobs)
-	shown, p := pageOf(c, jobs, rowsOfList)
+	shown, p := pageOf(c, filter.shorten(jobs), rowsOfList)
 	for _, j := range shown {
 		c.explain(j)
 		if j.Schedule != nil && j.Schedule.Zone != c.kit.Zone().String() {
@@ -192,11 +225,12 @@ func (c *call) teamHome() error {
 		listPage
 		Filter   homeFilter
 		Folders  []string
+		Found    int
 		CanAct   bool
 		Problem  *client.Error
 		Tiles    []homeTile
 		Days     []time.Time
 		Sections []*homeSection
-	}{listPage{g, p, c.r.URL.RequestURI(), len(jobs) < len(all), rights}, filter, foldersOf(all), canAct,
+	}{listPage{g, p, c.r.URL.RequestURI(), len(jobs) < len(all), rights}, filter, foldersOf(all), len(jobs), canAct,
 		c.problemOf(c.team.dispatcher.Problem()), tiles, days, filter.sections(jobs, shown)}, scripts...)
 }

@@ -272,3 +272,17 @@ func TestRemovalOfAConnectionNamesItsJobs(t *testing.T) {
 	u.writeJob("a.json", `{"weft": 1, "job": {"content": [{"reader": {"connection": "shop"}, "writer": {"connection": "shop"}}]}}`)
 	u.await("/connections", "1 job uses it, and will fail: a.json", "Remove spare and its stored password? No job")
 }
+
+func TestLargeFolderDoesNotHideTheOthers(t *testing.T) {
+	t.Parallel()
+	u := newTestTeam(t).editor
+	s := u.newShop()
+	for i := range 60 {
+		s.job(fmt.Sprintf("a/%02d.json", i), "", `"table": "orders"`, `"table": "t"`)
+	}
+	s.job("b/last.json", "", `"table": "orders"`, `"table": "t"`)
+	s.job("top.json", "", `"table": "orders"`, `"table": "t"`)
+	u.await("/?group=folder", "55 more jobs", "last.json", "top.json", `data-count="62"`).lacks("05.json")
+	u.get("/?group=folder&folder=a/").want(200, "49.json", "1–50 of 60").lacks("last.json", "more jobs")
+	u.get("/?folder=.").want(200, "top.json").lacks("last.json")
+}

@@ -34,8 +34,9 @@ type homeJob struct {
 	Days [daysOfHome]*homeRun
 	// Lead is the run that gives the job its state; nil without runs.
 	Lead *homeRun
-	// Rows is nil unless the job has succeeded. Follower is nil unless it has an active run that repeats itself.
-	Rows     *rowCount
+	// Rows is nil unless its last run that has ended has succeeded.
+	Rows *rowCount
+	// Follower is nil unless it has an active run that repeats itself.
 	Follower *followerReport
 	// Cause and Code describe a failure. Only the jobs on the page get them.
 	Cause, Code string
@@ -238,8 +239,8 @@ func (j *homeJob) fill(firstDay time.Time) {
 			r.lasts = false
 		}
 		j.Lead = j.Lead.followedBy(r)
-		if r.Look == "succeeded" {
-			isCounted = r.tally != nil
+		if r.Look == "succeeded" || lookGroups[r.Look] == "failed" { // the rows of an earlier night would mislead
+			isCounted = r.Look == "succeeded" && r.tally != nil
 		}
 		if r.Look == "succeeded" && isCounted {
 			tallies = append(tallies, *r.tally)

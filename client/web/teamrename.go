@@ -48,7 +48,13 @@ func (c *call) unusedJob() (job listedFile, text []byte, _ error) {
 			active = append(active, r.Summary)
 		}
 	}
-	if slices.ContainsFunc(active, func(r client.Summary) bool { return r.Job == job.Name }) {
+	isOfOtherFile := map[string]bool{} // a job in another folder may have the same name
+	for _, other := range c.team.dispatcher.Jobs() {
+		for _, r := range other.Runs {
+			isOfOtherFile[r.ID] = other.File != file
+		}
+	}
+	if slices.ContainsFunc(active, func(r client.Summary) bool { return r.Job == job.Name && !isOfOtherFile[r.RunID] }) {
 		return job, nil, c.explainRefusal(dispatch.ErrInUse)
 	}
 	return job, text, nil
