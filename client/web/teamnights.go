@@ -27,11 +27,12 @@ var lookGroups = map[string]string{"failed": "failed", "failing": "failed", "ret
 // homeJob is a row of the first page.
 type homeJob struct {
 	*scheduler.Job
-	// file has only a name if the file is gone.
-	file listedFile
-	Name string
-	Look string
-	Days [daysOfHome]*homeRun
+	// file has only a name if the file is gone, or if the server has not read it yet.
+	file   listedFile
+	isGone bool
+	Name   string
+	Look   string
+	Days   [daysOfHome]*homeRun
 	// Lead is the run that gives the job its state; nil without runs.
 	Lead *homeRun
 	// Rows is nil unless its last run that has ended has succeeded.
@@ -74,7 +75,7 @@ func (r *homeRun) Link(file string) string {
 // homeJobs returns all job files, and the schedules whose file is gone.
 func (c *call) homeJobs(now time.Time) (jobs []*homeJob, days []time.Time, g gaps) {
 	files := c.jobFiles()
-	jobs = c.knownJobs(files.items)
+	jobs = c.knownJobs(files)
 	runs, g := c.allRuns()
 	g.LocalPending = g.LocalPending || !files.ready
 	g.Local = cmp.Or(c.problemOf(files.err), g.Local)
@@ -107,22 +108,23 @@ func (c *call) homeJobs(now time.Time) (jobs []*homeJob, days []time.Time, g gap
 }
 
 // knownJobs joins the job files with the jobs of the scheduler.
-func (c *call) knownJobs(files []listedFile) (jobs []*homeJob) {
-	byName := make(map[string]listedFile, len(files))
-	for _, f := range files {
+func (c *call) knownJobs(files listed[listedFile]) (jobs []*homeJob) {
+	byName := make(map[string]listedFile, len(files.items))
+	for _, f := range files.items {
 		byName[f.File] = f
 	}
 	for _, j := range c.team.dispatcher.Jobs() {
 		f := byName[j.File]
 		delete(byName, j.File)
-		if f.JobSummary == nil { // the list of files may be older than this job
+		isGone := f.JobSummary == nil && files.ready
+		if isGone { // the list of files may be older than this job
 			f = c.listFile(j.File, listedFile{})
 		}
 		if f.JobSummary == nil && j.Schedule != nil {
-			f = listedFile{JobSummary: &client.JobSummary{Name: j.File, Mistakes: 1}, File: j.File}
+			f = listedFile{JobSummary: &client.JobSummary{Name: j.File, MayAppend: true}, File: j.File}
 		}
 		if f.JobSummary != nil {
-			jobs = append(jobs, &homeJob{Job: j, file: f, Name: f.Name})
+			jobs = append(jobs, &homeJob{Job: j, file: f, isGone: isGone && f.Digest == "", Name: f.Name})
 		}
 	}
 	for _, f := range byName {
@@ -303,7 +305,7 @@ func (c *call) explain(j *homeJob) {
 		j.Cause, j.Code = c.causeText(*report.cause), report.cause.code
 	case j.Look == "failing":
 		j.Cause = c.text("nights.failedTables", report.Follower.failedTables)
-	case j.file.Digest == "":
+	case j.isGone:
 		j.Cause = c.text("nights.noFile")
 	case j.file.Mistakes > 0:
 		j.Cause = c.text("nights.mistakes")
