@@ -35,7 +35,7 @@ func (c *call) metrics() error {
 	jobs, _, _ := c.homeJobs(time.Now())
 	for _, j := range jobs {
 		server.Jobs = append(server.Jobs, monitor.ServerJob{Name: j.Name, File: j.File,
-			IsFailed: lookGroups[j.Look] == "failed", IsLate: hasLateRun(j.Job), IsPaused: j.PausedBy != ""})
+			IsFailed: lookGroups[j.Look] == "failed", IsLate: lookGroups[j.Look] == "late" || hasLateRun(j.Job), IsPaused: j.PausedBy != ""})
 	}
 	c.send(http.StatusOK, monitor.MetricsType, string(server.Metrics()))
 	return nil
