@@ -146,6 +146,7 @@ func (m *Master) publish() {
 	if m.final != nil {
 		snap.State = string(m.final.State)
 	}
+	m.warnOfByteLimit(&snap)
 	snap.Beginning, snap.Waiting, snap.Warnings = m.begins, cmp.Or(m.waiting, m.heartbeat.lastShortage()), m.o.Warnings.List()
 	m.timeline.noteRate(&snap)
 	m.heartbeat.setProgress(max(snap.Percent, 0) / 100)

@@ -52,16 +52,17 @@ type Master struct {
 	lacks []job.Lack
 
 	// Owned by the loop.
-	machine    *sched.Machine
-	pending    []sched.Event // for the machine, from the effects of tables
-	answered   time.Time     // when the ResourceManager last answered
-	tables     tableRuns
-	snap       sourceSnapshot
-	tracker    *tracker.Tracker
-	standstill standstill
-	final      *sched.Finish
-	begins     string // where this generation began; empty until known
-	waiting    string // why no container can be given; empty if one can
+	machine           *sched.Machine
+	pending           []sched.Event // for the machine, from the effects of tables
+	answered          time.Time     // when the ResourceManager last answered
+	tables            tableRuns
+	snap              sourceSnapshot
+	tracker           *tracker.Tracker
+	standstill        standstill
+	final             *sched.Finish
+	begins            string // where this generation began; empty until known
+	waiting           string // why no container can be given; empty if one can
+	hasNamedByteLimit bool   // see warnOfByteLimit
 
 	mu       sync.Mutex
 	snapshot tracker.Snapshot

@@ -50,6 +50,9 @@ func (c *Client) Check(ctx context.Context, j *Job, o CheckOptions) (_ *CheckRep
 	spec, err := op.use(j)
 	checks.Add(plugins.OK, "", "job", fmt.Sprintf("%s: %s job, %s -> %s", spec.Name, spec.Dialect, spec.Reader.Plugin, spec.Writer.Plugin), "")
 	checks.Add(plugins.OK, "", "job", "error limit: "+phrase.ErrorLimit(spec.Setting.ErrorLimit), "")
+	if limit := spec.Setting.BytesPerSecond; limit > 0 {
+		checks.Add(plugins.Note, "", "job", phrase.ByteLimit(limit), phrase.ByteLimitHint(spec.Dialect))
+	}
 	if spec.Dialect != plugins.DialectNative {
 		checks.Add(plugins.Note, "", "job", phrase.Values(spec.Dialect), "")
 	}

@@ -43,7 +43,7 @@ func (l *loader) dataxLimit(n *jsontree.Node, limit job.ErrorLimit) job.ErrorLim
 	}
 	limit.Percentage *= 100
 	if limit.Record >= 0 {
-		if isSameLimit := limit.Record == 0 && limit.Percentage == 0; !isSameLimit {
+		if limit.Record > 0 { // the limit 0 is as strict as any percentage
 			l.note(at, diag.CodeApproximated, plugins.Warn, path, fmt.Sprintf("percentage has no effect together with record %d, as in DataX", limit.Record), "")
 		}
 		limit.Percentage = -1

@@ -87,3 +87,16 @@ func DirtyAdvice(code plugins.RowCode, frontEnd remedy.FrontEnd) plugins.Advice 
 	return frontEnd.Spell(remedy.Hint("%s writes a space for each delimiter and line end; in hdfs and txtfile, %s %s keep them",
 		remedy.Writer("onDelimiter", "replace"), remedy.Writer("onDelimiter", "escape"), remedy.Writer("escapeCrlf", "true")))
 }
+
+// ByteLimit names the limit of a job's bytes per second, and what it means for an hour.
+func ByteLimit(bytesPerSecond int64) string {
+	return fmt.Sprintf("speed.byte limits the job to %d bytes a second, which is %.3g GB an hour", bytesPerSecond, float64(bytesPerSecond)*3600/1e9)
+}
+
+// ByteLimitHint says how to lift that limit.
+func ByteLimitHint(dialect plugins.Dialect) string {
+	if dialect == plugins.DialectDataX {
+		return "remove it if you want no limit. DataX applies only the limit of each channel, and the wizard of DataX-Web always writes 1048576"
+	}
+	return "remove it if you want no limit"
+}
