@@ -43,6 +43,29 @@ func IsServerKey(p plugins.Plugin, side, key string) bool {
 	return p.URLs != nil && slices.Contains(p.URLs.ServerKeys, KeyOf(p, side, key))
 }
 
+// namesConnection reports whether the "connection" beside the parameters of a side counts. The old tools ignore that key.
+func (l *loader) namesConnection(use *jsontree.Node) bool {
+	return l.Dialect == plugins.DialectNative || l.Dialect == plugins.DialectDataX && use.Kind == jsontree.String
+}
+
+// namedConnection is a sign of DataX, because a job of FlinkX cannot name a connection.
+func namedConnection(root *jsontree.Node) string {
+	for _, which := range []string{"reader", "writer"} {
+		if use := contentOf(root).Get(which).Get("connection"); use != nil && use.Kind == jsontree.String {
+			return "a named connection"
+		}
+	}
+	return ""
+}
+
+// listsOnlySources reports whether the list of servers of a DataX job has nothing but tables and queries.
+func listsOnlySources(servers *jsontree.Node) bool {
+	isOther := func(m jsontree.Member) bool { return m.Key != "table" && m.Key != "querySql" }
+	return len(servers.Items) > 0 && !slices.ContainsFunc(servers.Items, func(server *jsontree.Node) bool {
+		return server.Kind != jsontree.Object || slices.ContainsFunc(server.Members, isOther)
+	})
+}
+
 // useConnection returns the name of the plugin and the settings of a side that names a connection. name is the job's
 // own, or nil. It reports errors, and returns nil after them.
 func (l *loader) useConnection(which string, use, name, parameter *jsontree.Node) (_, _ *jsontree.Node) {
@@ -62,6 +85,13 @@ func (l *loader) useConnection(which string, use, name, parameter *jsontree.Node
 	for i := range parameter.Members {
 		m := &parameter.Members[i]
 		key := KeyOf(p, which, m.Key)
+		if url, ok := settings["url"].(string); ok && m.Key == "connection" && l.Dialect == plugins.DialectDataX && listsOnlySources(m.Value) {
+			for _, server := range m.Value.Items {
+				setText(server, "jdbcUrl", url, use)
+			}
+			delete(settings, "url")
+			continue
+		}
 		if IsServerKey(p, which, key) || key == "username" && hasSecret {
 			l.fail(diag.KeyPlace(m), diag.CodeValue, contentPath+which+".parameter."+m.Key, fmt.Sprintf("%q cannot be set here: connection %s decides where and how weft logs in", m.Key, use.Text),
 				"set it in the site file, or name the server without a connection")

@@ -31,7 +31,7 @@ func (l *loader) detect(root *jsontree.Node) detection {
 		return detection{dialect: plugins.DialectNative}
 	}
 	found, weights := make(map[plugins.Dialect][]string), make(map[plugins.Dialect]int)
-	for _, s := range slices.Concat([]sign{{datax, unread, l.bareVariable}}, l.keySigns(root), signs) {
+	for _, s := range slices.Concat([]sign{{datax, unread, l.bareVariable}, {datax, refused, namedConnection}}, l.keySigns(root), signs) {
 		if text := s.find(root); text != "" {
 			found[s.dialect] = append(found[s.dialect], text)
 			weights[s.dialect] += s.weight

@@ -185,7 +185,7 @@ func (l *loader) side(content *jsontree.Node, which string) job.Side {
 	}
 	for i := range n.Members {
 		switch m := &n.Members[i]; {
-		case m.Key == "name", m.Key == "parameter", m.Key == "connection" && l.Dialect == plugins.DialectNative:
+		case m.Key == "name", m.Key == "parameter", m.Key == "connection" && l.namesConnection(m.Value):
 		case m.Key == "table" && l.Dialect == plugins.DialectFlinkX:
 			l.noteTransformerTable(m, path+".table")
 		default:
@@ -199,7 +199,7 @@ func (l *loader) side(content *jsontree.Node, which string) job.Side {
 	if !l.isObject(parameter, path+".parameter", `"parameter"`) {
 		return job.Side{}
 	}
-	if use := n.Get("connection"); use != nil && l.Dialect == plugins.DialectNative {
+	if use := n.Get("connection"); use != nil && l.namesConnection(use) {
 		if name, parameter = l.useConnection(which, use, name, parameter); name == nil {
 			return job.Side{}
 		}
