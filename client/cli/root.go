@@ -83,6 +83,7 @@ weft help explains an error code, such as E3006, and these topics:
 		newRunCommand(e),
 		newSubmitCommand(e),
 		newScheduleCommand(e),
+		newImportCommand(e),
 		newNoticesCommand(e),
 		newResumeCommand(e),
 		newPositionCommand(e),
