@@ -28,6 +28,8 @@ type LoadOptions struct {
 	Now time.Time
 	// PlannedTime, if set, takes the place of the clock. Its day in the job's time zone is ${today}. Now overrides it.
 	PlannedTime time.Time
+	// PreviousStart is the time of ${previousStart}. A job with that variable loads without it, but does not start.
+	PreviousStart time.Time
 	// Dialect says whose rules the file follows. By default it is detected.
 	Dialect plugins.Dialect
 	// Strict treats warnings and secrets in clear text as errors.
@@ -75,14 +77,18 @@ type Job struct {
 	secrets map[string]string
 	table   string // see WithTable
 
-	mayBeCut  bool // see LoadOptions
-	usesClock bool
+	mayBeCut                            bool // see LoadOptions
+	usesClock                           bool
+	usesPreviousStart, hasPreviousStart bool
 	// clockDates is job.Start.ClockDates.
 	clockDates []string
 }
 
 // UsesClock reports whether the job has taken ${today}, ${yesterday} or ${now} from the clock, or from LoadOptions.Now.
 func (j *Job) UsesClock() bool { return j.usesClock }
+
+// UsesPreviousStart reports whether the job has ${previousStart}, and no parameter gives it.
+func (j *Job) UsesPreviousStart() bool { return j.usesPreviousStart }
 
 // Spec returns the job with its defaults, and with masked secrets.
 func (j *Job) Spec() *Spec { return (*Spec)(j.spec.Masked()) }
@@ -99,6 +105,8 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 		Getenv: c.config.Getenv, Dialect: o.Dialect, IsScheduled: o.isScheduled, CheckTimes: scheduler.CheckTimes}
 	j := &Job{secrets: maps.Clone(o.Secrets), mayBeCut: o.MayBeCut}
 	how.UsesClock = &j.usesClock
+	how.PreviousStart, how.UsesPreviousStart = o.PreviousStart, &j.usesPreviousStart
+	j.hasPreviousStart = !o.PreviousStart.IsZero()
 	how.ClockDates = &j.clockDates
 	how.Now = o.PlannedTime
 	if !o.Now.IsZero() {

@@ -28,6 +28,9 @@ func (o *ScheduleOptions) loadOptions(planned time.Time) LoadOptions {
 // in the zone that decides about its day.
 func (c *Client) checkDays(s *Schedule, file string, o ScheduleOptions, next func(time.Time) time.Time) error {
 	first := next(time.Now())
+	if j, err := c.Load(file, o.loadOptions(first)); err == nil && j.usesPreviousStart && s.Scheduler != Server {
+		return usageError("schedule "+file, "add --for server, or make the job incremental", "it has ${previousStart}, which only the server of a team knows")
+	}
 	if err := c.refuseFixedDate(file, o.loadOptions(first)); err != nil {
 		return err
 	}

@@ -48,15 +48,18 @@ func quarterStart(t time.Time) time.Time {
 	return first.AddDate(0, -(int(t.Month())-1)%3, 0)
 }
 
-// formatDate formats t. spec is a SimpleDateFormat pattern followed by shifts, separated
+// formatDate formats t. spec is a SimpleDateFormat pattern or epochSeconds, followed by shifts, separated
 // by colons. The default pattern is yyyyMMdd, and yyyyMMddHHmmss for ${now}.
 func formatDate(name string, t time.Time, spec string) (string, *variableError) {
 	for _, step := range trailingShifts(&spec) {
 		t = applyShift(t, step)
 	}
+	if spec == "epochSeconds" {
+		return strconv.FormatInt(t.Unix(), 10), nil
+	}
 	if spec == "" {
 		spec = "yyyyMMdd"
-		if name == "now" {
+		if name == "now" || name == "previousStart" {
 			spec = "yyyyMMddHHmmss"
 		}
 	}

@@ -27,6 +27,9 @@ type Options struct {
 	Params map[string]string
 	// Now is the time for ${today}, ${now} and ${yesterday}; zero means the current time.
 	Now time.Time
+	// PreviousStart is the time for ${previousStart}. UsesPreviousStart, if not nil, is set if the job depends on it.
+	PreviousStart     time.Time
+	UsesPreviousStart *bool
 	// DayZone, if not nil, takes the place of the job's time zone in deciding which day Now is.
 	DayZone *time.Location
 	// UsesClock, if not nil, is set if the job depends on Now.
@@ -166,7 +169,7 @@ func (l *loader) setDefaults() {
 // expand replaces the variables. Unlike later steps, it reports positions in the original text.
 func (l *loader) expand(raw *jsontree.Node) {
 	e := &expansion{text: l.origin.Text, dialect: l.Dialect, params: l.Params, now: l.Now.In(l.zone(raw)), dayZone: l.DayZone,
-		isScheduled: l.IsScheduled, marked: l.marked, verbatim: l.schedule}
+		isScheduled: l.IsScheduled, marked: l.marked, verbatim: l.schedule, previous: &previousStart{time: l.PreviousStart}}
 	if content := contentOf(raw); isBinlogJob(content, l.Dialect) {
 		e.template = content.At("writer.parameter.analyticalRules")
 	}
@@ -174,6 +177,9 @@ func (l *loader) expand(raw *jsontree.Node) {
 	l.hasDates = e.clockReads > 0
 	if l.UsesClock != nil {
 		*l.UsesClock = l.hasDates
+	}
+	if l.UsesPreviousStart != nil {
+		*l.UsesPreviousStart = e.previous.isRead
 	}
 	if l.ClockDates != nil && !l.isProbe {
 		*l.ClockDates = e.clockDates

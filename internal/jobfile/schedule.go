@@ -21,18 +21,25 @@ const scheduleKey = "schedule"
 // Schedule is the object "schedule" of a job file. It is no part of job.Spec, so it does not change the identity of the job.
 // Its variables are not replaced.
 type Schedule struct {
-	At     string            `json:"at" doc:"When the server of a team starts the job, as in a crontab: minute, hour, day, month and weekday."`
-	Zone   string            `json:"zone" doc:"The time zone of at, such as Asia/Shanghai."`
-	After  []string          `json:"after" doc:"The job files that must succeed first, by their path in the job folder."`
-	Params map[string]string `json:"params" doc:"The values of the job's variables, unless -p gives others. They may have ${yesterday}."`
-	Paused bool              `json:"paused" doc:"The schedule begins paused."`
-	Submit bool              `json:"submit" doc:"The job runs on the cluster."`
+	At          string            `json:"at" doc:"When the server of a team starts the job, as in a crontab: minute, hour, day, month and weekday."`
+	Zone        string            `json:"zone" doc:"The time zone of at, such as Asia/Shanghai."`
+	After       []string          `json:"after" doc:"The job files that must succeed first, by their path in the job folder."`
+	Params      map[string]string `json:"params" doc:"The values of the job's variables, unless -p gives others. They may have ${yesterday}."`
+	Paused      bool              `json:"paused" doc:"The schedule begins paused."`
+	Submit      bool              `json:"submit" doc:"The job runs on the cluster."`
+	LoadedUntil string            `json:"loadedUntil" doc:"The time up to which another tool has loaded the job, such as 2026-03-01T02:00:00+08:00."`
 
 	checkTimes func(string) error // see Options
 }
 
 // HasStarts is false for a schedule that has only parameters.
 func (s *Schedule) HasStarts() bool { return s != nil && (s.At != "" || len(s.After) > 0) }
+
+// LoadedUntilTime returns LoadedUntil; zero if it is empty or has a mistake.
+func (s *Schedule) LoadedUntilTime() time.Time {
+	until, _ := time.Parse(time.RFC3339, s.LoadedUntil) // Validate reports the mistake
+	return until
+}
 
 // Validate implements plugins.Config.
 func (s *Schedule) Validate() (found []plugins.Finding) {
@@ -46,6 +53,9 @@ func (s *Schedule) Validate() (found []plugins.Finding) {
 	}
 	if _, err := time.LoadLocation(s.Zone); err != nil || s.Zone == "Local" || s.Zone == "" && s.At != "" {
 		fail("zone", `write "zone": "Asia/Shanghai" or "UTC", for example`, "the schedule needs the name of a time zone")
+	}
+	if s.LoadedUntil != "" && s.LoadedUntilTime().IsZero() {
+		fail("loadedUntil", "write it like 2026-03-01T02:00:00+08:00", "%q is no time with a zone", s.LoadedUntil)
 	}
 	for _, file := range s.After {
 		if !fs.ValidPath(file) || !HasExtension(file) {

@@ -29,7 +29,7 @@ import (
 //	$${                  the two characters ${
 //
 // today, yesterday and now are predefined, and -p overrides them. The value of -p may hold
-// these three, and no other variable. secret.go handles
+// these three and previousStart, which only a scheduler knows, and no other variable. secret.go handles
 // ${env:X}, ${file:X}, ${secret:X}, ${kubernetes:X} and ${sealed:X}.
 //
 // FlinkX and DataX jobs insert the value unchanged, as those tools do. Native jobs escape a
@@ -42,6 +42,7 @@ type expansion struct {
 	dialect     plugins.Dialect
 	params      map[string]string
 	now         time.Time
+	previous    *previousStart // nil outside of a job file
 	dayZone     *time.Location // see Options
 	isScheduled bool           // see Options
 	// marked, if not nil, collects the dates of the clock. The text then gets a mark in place of each; see dateMark.
@@ -59,6 +60,12 @@ type expansion struct {
 	clockReads int
 	// clockDates has the texts of these dates.
 	clockDates []string
+}
+
+// previousStart is the variable of that name. Without a time it is now, so that the job can be checked.
+type previousStart struct {
+	time   time.Time
+	isRead bool
 }
 
 // lexical states of the scanner.
@@ -305,6 +312,9 @@ func (e *expansion) value(expr string) (string, *variableError) {
 	readsBefore := e.clockReads
 	if isDate && !ok {
 		e.clockReads++
+		if name == "previousStart" {
+			e.previous.isRead = true
+		}
 	}
 	switch {
 	case !more && ok:
@@ -351,7 +361,7 @@ func (e *expansion) value(expr string) (string, *variableError) {
 }
 
 // dateInValue matches a predefined date, or the same with a second $ that keeps it as text.
-var dateInValue = lazyregexp.New(`\$?\$\{(today|yesterday|now)(:[^{}]*)?\}`)
+var dateInValue = lazyregexp.New(`\$?\$\{(today|yesterday|now|previousStart)(:[^{}]*)?\}`)
 
 // given returns the value of a parameter, with the dates in it resolved. Any other text stays, because it may be a password.
 func (e *expansion) given(name string) (value string, problem *variableError) {
@@ -392,7 +402,7 @@ func ExpandName(text string, params map[string]string, now time.Time) (string, e
 // expandDefault returns a default with the variables inside it replaced.
 func (e *expansion) expandDefault(text string) (string, *variableError) {
 	inner := &expansion{text: []byte(text), dialect: plugins.DialectFlinkX, params: e.params, now: e.now, dayZone: e.dayZone,
-		isScheduled: e.isScheduled, marked: e.marked}
+		isScheduled: e.isScheduled, marked: e.marked, previous: e.previous}
 	inner.run()
 	e.clockReads += inner.clockReads
 	e.clockDates = append(e.clockDates, inner.clockDates...)
@@ -410,6 +420,10 @@ func (e *expansion) builtIn(name string) (time.Time, bool) {
 	switch name {
 	case "now":
 		return e.now, true
+	case "previousStart":
+		if e.previous != nil {
+			return cmp.Or(e.previous.time, e.now).In(e.now.Location()), true
+		}
 	case "today":
 		return time.Date(y, m, d, 0, 0, 0, 0, e.now.Location()), true
 	case "yesterday":

@@ -112,7 +112,7 @@ func (d *Dispatcher) start(ctx context.Context, a scheduler.Action) scheduler.Ou
 func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen scheduler.Outcome) scheduler.Outcome {
 	r := a.Run
 	_ = d.o.Client.ReloadConnections() // the old ones stay, and the page of connections shows the error
-	j, err := d.load(a.File, a.Schedule, r.Planned)
+	j, err := d.load(a.File, a.Schedule, r)
 	if err == nil {
 		err = checkPlanned(j, r)
 	}
@@ -135,7 +135,7 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 			return scheduler.Outcome{State: scheduler.Skipped, Code: errcode.Exists, Cause: filled + " has rows, so only an editor can load this day"}
 		}
 	}
-	if r.Kind == scheduler.BackFill && (r.Again != "" || seen.State != scheduler.Succeeded) {
+	if r.Kind == scheduler.BackFill && !j.UsesPreviousStart() && (r.Again != "" || seen.State != scheduler.Succeeded) {
 		if outcome, isEnded := d.skipIfAppended(ctx, a); isEnded {
 			return outcome
 		}
@@ -170,7 +170,7 @@ const reloadAdvice = "To load the date again, remove its rows, and call weft run
 // skipIfAppended ends a back-fill whose date the ledger would refuse in all tables. That date is not missing.
 func (d *Dispatcher) skipIfAppended(ctx context.Context, a scheduler.Action) (_ scheduler.Outcome, isEnded bool) {
 	r := a.Run
-	earlier, err := d.o.Client.FindEarlierAppend(ctx, d.path(a.File), loadOptions(a.Schedule, r.Planned), r.ID, d.BackendOf(&r))
+	earlier, err := d.o.Client.FindEarlierAppend(ctx, d.path(a.File), loadOptions(a.Schedule, r), r.ID, d.BackendOf(&r))
 	if err != nil || earlier == nil || !earlier.HasAllTables { // the run meets the same error or refusal, and explains it
 		return scheduler.Outcome{}, false
 	}

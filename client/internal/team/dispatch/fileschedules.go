@@ -92,7 +92,8 @@ func readFileSchedule(root *os.Root, file string, before fileSchedule, now time.
 	read.err = err
 	read.isMentioned = err != nil && jobfile.MentionsSchedule(text)
 	if s.HasStarts() {
-		read.schedule = &scheduler.Schedule{At: s.At, Zone: s.Zone, After: s.After, Paused: s.Paused, Submit: s.Submit, InFile: true}
+		read.schedule = &scheduler.Schedule{At: s.At, Zone: s.Zone, After: s.After, Paused: s.Paused, Submit: s.Submit, InFile: true,
+			LoadedUntil: s.LoadedUntilTime()}
 	}
 	return read
 }

@@ -18,13 +18,13 @@ type fileStamp struct {
 
 func (d *Dispatcher) path(file string) string { return filepath.Join(d.o.Folder.Jobs, file) }
 
-// load loads a job file for a planned time.
-func (d *Dispatcher) load(file string, s *scheduler.Schedule, planned time.Time) (*client.Job, error) {
-	return d.o.Client.Load(d.path(file), loadOptions(s, planned))
+// load loads a job file for a planned run.
+func (d *Dispatcher) load(file string, s *scheduler.Schedule, r scheduler.Run) (*client.Job, error) {
+	return d.o.Client.Load(d.path(file), loadOptions(s, r))
 }
 
-func loadOptions(s *scheduler.Schedule, planned time.Time) client.LoadOptions {
-	return client.LoadOptions{Params: s.Params, Dialect: s.Dialect, Strict: s.Strict, Now: planned}
+func loadOptions(s *scheduler.Schedule, r scheduler.Run) client.LoadOptions {
+	return client.LoadOptions{Params: s.Params, Dialect: s.Dialect, Strict: s.Strict, Now: r.Planned, PreviousStart: r.Previous}
 }
 
 // describe reads a job file that has changed, and keeps its text as a version. It returns false for one that does not load,
@@ -41,11 +41,11 @@ func (d *Dispatcher) describe(file string, s *scheduler.Schedule) (_ scheduler.F
 	d.described[file] = stamp
 	_ = d.o.Versions.AddFromDisk(file) // the page of the versions tries again, and shows the error
 	_ = d.o.Client.ReloadConnections() // the old ones stay, and the page of connections shows the error
-	j, err := d.load(file, s, time.Now())
+	j, err := d.load(file, s, scheduler.Run{Planned: time.Now()})
 	if err != nil {
 		return scheduler.Facts{}, false
 	}
-	return scheduler.Facts{IgnoresDate: !j.UsesClock(), Connections: ConnectionsOf(j.Spec())}, true
+	return scheduler.Facts{IgnoresDate: !j.UsesClock(), HasWindow: j.UsesPreviousStart(), Connections: ConnectionsOf(j.Spec())}, true
 }
 
 // ConnectionsOf names the servers of a job for their limit. A database without a server counts by its file.

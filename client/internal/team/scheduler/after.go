@@ -107,7 +107,11 @@ func (m *Machine) findWaits(j *Job, now time.Time) {
 		for _, file := range j.Schedule.After {
 			w := Wait{File: file, Reason: ParentHasNoRun}
 			if parent := m.jobs[file]; parent != nil && parent.Schedule != nil {
-				w = parent.waitOf(r, r.spanOf(parent.Schedule, j.Schedule))
+				sp := r.spanOf(parent.Schedule, j.Schedule)
+				if j.HasWindow && r.Previous.Before(sp.from) { // the run stands for several planned times
+					sp.from = r.Previous
+				}
+				w = parent.waitOf(r, sp, !j.Schedule.LoadedUntil.IsZero())
 			}
 			if w.Reason != "" {
 				r.Waits = append(r.Waits, w)
@@ -119,20 +123,22 @@ func (m *Machine) findWaits(j *Job, now time.Time) {
 	}
 }
 
-// waitOf says why the job holds a run of its child back. The Reason is empty if it does not.
-func (j *Job) waitOf(child *Run, sp span) Wait {
+// waitOf says why the job holds a run of its child back. The Reason is empty if it does not. catchesUp says that the child
+// may have runs from before its schedule. The first run of a job without a date is then enough.
+func (j *Job) waitOf(child *Run, sp span, catchesUp bool) Wait {
 	look := j.lookAtDates
 	if j.IgnoresDate {
 		look = j.lookAtLatest
 	}
 	w, hasLast := look(sp)
+	awaitsFirst := catchesUp && j.IgnoresDate && sp.last.Before(j.First)
 	switch {
-	case hasLast || w.Reason != "":
-	case sp.last.Before(j.First):
+	case hasLast || w.Reason != "", !sp.last.After(j.Schedule.LoadedUntil):
+	case sp.last.Before(j.First) && !awaitsFirst:
 		if child.Kind == Scheduled { // a back-fill may follow the runs of another tool
 			w.Reason = ParentHasNoRun
 		}
-	case j.Next.After(sp.until): // the job forgets no run whose rows are missing
+	case j.Next.After(sp.until) && !awaitsFirst: // the job forgets no run whose rows are missing
 	case j.PausedBy != "":
 		w.Reason = ParentIsPaused
 	default:
@@ -145,7 +151,8 @@ func (j *Job) waitOf(child *Run, sp span) Wait {
 func (j *Job) lookAtDates(sp span) (w Wait, hasLast bool) {
 	w = Wait{File: j.File, Planned: sp.last}
 	for _, r := range j.Runs {
-		if !r.Kind.IsPlanned() || !r.Planned.After(sp.from) || r.Planned.After(sp.until) {
+		coversLast := j.HasWindow && r.Previous.Before(sp.last)
+		if !r.Kind.IsPlanned() || !r.Planned.After(sp.from) || r.Planned.After(sp.until) && !coversLast {
 			continue
 		}
 		hasLast = hasLast || r.Planned.After(sp.beforeLast)

@@ -32,7 +32,7 @@ func (m *Machine) cancel(j *Job, r *Run, now time.Time) {
 	switch {
 	case r.Failures+r.Deaths > 0:
 		m.setState(j, r, Failed, now)
-	case r.Kind == Scheduled && !j.IgnoresDate, r.HasBegun: // its rows may be missing
+	case r.Kind == Scheduled && !j.IgnoresDate, r.HasBegun, j.HasWindow: // its rows may be missing
 		m.setState(j, r, Killed, now)
 	default:
 		m.setState(j, r, Skipped, now)

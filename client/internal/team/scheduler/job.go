@@ -16,10 +16,12 @@ type Job struct {
 	Schedule *Schedule `json:"schedule,omitempty"`
 	// Next is the first planned time that has no run yet.
 	Next time.Time `json:"next,omitzero"`
+	// PlannedUntil is the time of the newest planned run, or Schedule.LoadedUntil. The next window begins there.
+	PlannedUntil time.Time `json:"planned_until,omitzero"`
 	// PausedBy names who has paused the schedule; "" while it is active.
 	PausedBy string `json:"paused_by,omitempty"`
 	// IsNew says that the schedule has been paused since it began. Another tool may still load its days, so the planned
-	// times of that pause get no runs.
+	// times of that pause get no runs, unless the schedule has LoadedUntil.
 	IsNew bool `json:"new,omitempty"`
 	// First is the first time that the schedule has planned. It is zero in the state of release 0.8.0.
 	First time.Time `json:"first,omitzero"`
@@ -34,6 +36,8 @@ type Job struct {
 type Facts struct {
 	// IgnoresDate says that the job is the same at each planned time. Its newest run then does the work of the earlier ones.
 	IgnoresDate bool `json:"ignores_date,omitempty"`
+	// HasWindow says that the job has ${previousStart}. See window.go.
+	HasWindow bool `json:"has_window,omitempty"`
 	// Connections name the servers of its source and its target, each once.
 	Connections []string `json:"connections,omitempty"`
 }
@@ -82,6 +86,8 @@ type Run struct {
 	State State  `json:"state"`
 	// Planned is the logical date, in the zone of the schedule. A manual run has the time of its start.
 	Planned time.Time `json:"planned"`
+	// Previous is the value of ${previousStart}.
+	Previous time.Time `json:"previous,omitzero"`
 	// By names who has asked for the run; "" for the schedule.
 	By        string `json:"by,omitempty"`
 	OnCluster bool   `json:"on_cluster,omitempty"`

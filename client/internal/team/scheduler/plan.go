@@ -12,7 +12,8 @@ const maxWaiting = 400
 
 // SetFacts notes what the text of a job says now.
 func (m *Machine) SetFacts(file string, f Facts) {
-	if j := m.jobs[file]; j == nil || j.IgnoresDate != f.IgnoresDate || !slices.Equal(j.Connections, f.Connections) {
+	if j := m.jobs[file]; j == nil || j.IgnoresDate != f.IgnoresDate || j.HasWindow != f.HasWindow ||
+		!slices.Equal(j.Connections, f.Connections) {
 		m.change(file).Facts = f
 	}
 }
@@ -45,7 +46,9 @@ func (m *Machine) SetSchedule(now time.Time, file string, s *Schedule) error {
 		old = s.Earlier
 	}
 	j := m.change(file)
-	m.plan(j, s.Since) // the old schedule holds until then
+	if !j.IsNew || old.LoadedUntil.IsZero() { // otherwise another tool may still load these times
+		m.plan(j, s.Since) // the old schedule holds until then
+	}
 	next := s.Next(s.Since)
 	if old != nil && old.times.IsOncePerDay() && s.times.IsOncePerDay() { // today's run may be owed, although its new time has passed
 		next = slices.MinFunc([]time.Time{next, s.firstOn(j.Next)}, time.Time.Compare)
@@ -57,6 +60,9 @@ func (m *Machine) SetSchedule(now time.Time, file string, s *Schedule) error {
 	if old == nil {
 		j.First = next
 		j.IsNew = s.Paused
+	}
+	if !s.LoadedUntil.IsZero() && (old == nil || !old.LoadedUntil.Equal(s.LoadedUntil)) {
+		m.takeLoadedUntil(j, now)
 	}
 	switch wasPaused := old != nil && old.Paused; {
 	case s.Paused && !wasPaused && j.PausedBy == "":
@@ -93,10 +99,14 @@ func (m *Machine) SetFault(file, fault string) {
 // plan adds a run for each planned time up to now.
 func (m *Machine) plan(j *Job, now time.Time) {
 	s := j.Schedule
-	if j.IsNew && !j.Next.After(now) {
+	if j.IsNew && s.LoadedUntil.IsZero() && !j.Next.After(now) {
 		m.change(j.File)
 		j.Next = s.Next(now)
 		j.First = j.Next
+	}
+	if s != nil && j.HasWindow {
+		m.planWindow(j, now)
+		return
 	}
 	for s != nil && !j.Next.After(now) && j.count(Waiting) < maxWaiting {
 		m.change(j.File)
@@ -106,7 +116,8 @@ func (m *Machine) plan(j *Job, now time.Time) {
 		if j.IgnoresDate && !j.Next.After(now) || j.find(id) != nil {
 			continue
 		}
-		r := &Run{ID: id, Kind: Scheduled, State: Waiting, Planned: planned, OnCluster: s.Submit, Due: now, Changed: now}
+		r := &Run{ID: id, Kind: Scheduled, State: Waiting, Planned: planned, Previous: j.PlannedUntil, OnCluster: s.Submit, Due: now, Changed: now}
+		j.PlannedUntil = planned
 		if j.IgnoresDate {
 			m.takePlaceOfWaiting(j, r, now)
 		}
@@ -165,6 +176,9 @@ func (m *Machine) BackFill(now time.Time, file string, days Days) (int, error) {
 		return 0, errors.New("the job has no ${today}, ${yesterday} or ${now}, so each day would get the same rows")
 	}
 	m.plan(j, now) // the times of a pause belong to the schedule
+	if j.HasWindow {
+		return m.backFillWindows(j, days, now)
+	}
 	s := j.Schedule
 	var added []*Run
 	times := 0
@@ -239,7 +253,11 @@ func (m *Machine) RunLatest(now time.Time, file, by string) bool {
 	}
 	m.plan(j, now)
 	latest := j.Schedule.last(now)
-	if r := j.backFillOf(latest, Days{By: by}, now); r != nil {
+	if j.HasWindow {
+		for _, r := range m.repeatWindows(j, now, by, j.IsOwed) {
+			r.IsWanted = true
+		}
+	} else if r := j.backFillOf(latest, Days{By: by}, now); r != nil {
 		r.IsLatest = true
 		j.put(r)
 	}

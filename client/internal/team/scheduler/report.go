@@ -44,6 +44,9 @@ func (m *Machine) Report(now time.Time, a Action, o Outcome) {
 		m.markRunning(j, r, now)
 	case r.State.IsFinal() && o.State != Succeeded: // nobody has resumed it
 	default:
+		if j.HasWindow && o.State == Skipped && r.Again == "" { // no other run loads its window
+			o.State = Failed
+		}
 		r.HasBegun = r.HasBegun || o.HasBegun
 		r.Code = o.Code
 		r.Cause = o.Cause

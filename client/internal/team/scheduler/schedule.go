@@ -36,6 +36,8 @@ type Schedule struct {
 	Paused bool `json:"paused,omitempty"`
 	// RunName, if set, takes the place of the job file in the ids of the runs. It must never change.
 	RunName string `json:"run_name,omitempty"`
+	// LoadedUntil is the time up to which somebody else has loaded the job; zero if that is unknown. Each later time gets its run.
+	LoadedUntil time.Time `json:"loaded_until,omitzero"`
 	// Earlier is the schedule that this one has replaced. A server that was down has not seen it.
 	Earlier *Schedule `json:"earlier,omitempty"`
 
