@@ -7,6 +7,7 @@
 //	increments.go   gives it the position of an increment by time or by partition
 //	idcondition.go  does that for an increment by id
 //	family.go       turns child jobs into "after"
+//	tree.go         changes the JSON of a job
 //	files.go        writes the files, and keeps those that people have edited
 //	import.go       calls all these, and has the report
 package dataxweb

@@ -85,6 +85,9 @@ func (im *importer) takeWindow(t *translation) {
 		}
 	}
 	t.lacksEnd = hasStart && !hasEnd
+	if hasStart && t.isZoned && !strings.Contains(pattern, "d") {
+		t.block(`its times have the pattern %s without a day, so a run that is made up later would read other rows: add the day in "params"`, pattern)
+	}
 	start := t.row.time("inc_start_time", im.DatabaseZone)
 	switch {
 	case !hasStart && !hasEnd:

@@ -6,6 +6,7 @@
 //	   versions/           earlier texts of the jobs          package versions
 //	   schedules.json      when the jobs run                  this package, because weft schedule writes it too
 //	   renaming.json       a rename that has not ended        package dispatch
+//	   datax-web.json      what an import has written         package dataxweb, as are the files in secrets/
 //	   runs/               the planned and the watched runs   package dispatch, by the rules of package scheduler
 //	   probe.json          the last test of the disk          package dispatch
 package team

@@ -247,6 +247,7 @@ func (h *hunt) copies(t *testing.T) {
 	h.call(t, errcode.ExitOf(errcode.Auth), "connections", "test", "wrong")
 	h.call(t, 2, "copy", url("byurl:"+h.passwords[3].text), "b")
 	h.call(t, 2, "slots", "a")
+	h.call(t, 2, "import", "datax-web", url("byurl:"+h.passwords[3].text), "imported", "--zone", "Asia/Shanghai")
 	h.call(t, 2, "diff", "a", "b", "--target-reader", "password="+h.passwords[3].text)
 	h.call(t, 2, "copy", "a", "b", "--writer", "password="+h.passwords[3].text)
 }

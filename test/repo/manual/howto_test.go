@@ -113,7 +113,7 @@ var withKerberos = howTo{
 
 // onlyChecked are the how-to pages that need more than the servers of the demo.
 var onlyChecked = []string{"airflow", "oozie", "go-library", "web-ui", "team-server", "team-server.zh-CN", "search-index", "migrate-from-seatunnel",
-	"load-one-day"}
+	"load-one-day", "migrate-from-datax-web"}
 
 // withoutHadoop are the how-to pages that have a test of their own.
 var withoutHadoop = []string{"failed-run", "filter-select-rename", "follow-a-log", "iceberg", "load-csv-and-excel", "look-at-data", "migrate-a-database",

@@ -138,7 +138,8 @@ func (d *Dispatcher) step() []scheduler.Action {
 }
 
 // now has no monotonic reading, so that it compares with stored times in the same way before and after a restart.
-func now() time.Time { return time.Now().Round(0) }
+// A test replaces it to go through a week.
+var now = func() time.Time { return time.Now().Round(0) }
 
 // answer drops an outcome that the end of the server may have caused. The next server repeats that action.
 func (d *Dispatcher) answer(ctx context.Context, a scheduler.Action, o scheduler.Outcome) {

@@ -135,7 +135,7 @@ func (d *Dispatcher) takeFromFiles(stored map[string]*scheduler.Schedule, mustWa
 		return stored, faults, nil
 	}
 	err := d.o.Folder.ChangeSchedules(func(all map[string]*scheduler.Schedule) map[string]*scheduler.Schedule {
-		changes, faults = d.inFiles.resolve(all, time.Now())
+		changes, faults = d.inFiles.resolve(all, now())
 		return changes
 	})
 	if err != nil {

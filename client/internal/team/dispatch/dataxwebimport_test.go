@@ -1,0 +1,105 @@
+//go:build long
+
+package dispatch
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/weft-hadoop/weft/client/internal/dataxweb"
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
+)
+
+func (w *dataXWeb) read(file string) string {
+	return string(dbrig.Must(os.ReadFile(filepath.Join(w.folder, file)))(w.T))
+}
+
+func (w *dataXWeb) edit(file, old, with string) {
+	w.T.Helper()
+	w.wantIn(file, old)
+	dbrig.Must(0, os.WriteFile(filepath.Join(w.folder, file), []byte(strings.Replace(w.read(file), old, with, 1)), 0o644))(w.T)
+}
+
+func (w *dataXWeb) wantIn(file string, texts ...string) {
+	w.T.Helper()
+	for _, text := range texts {
+		if !strings.Contains(w.read(file), text) {
+			w.T.Fatalf("%s lacks %s:\n%s", file, text, w.read(file))
+		}
+	}
+}
+
+func TestSecondImportKeepsEdits(t *testing.T) {
+	w := newDataXWeb(t)
+	for id := 1; id <= 5; id++ {
+		w.add(id, wizardJob{where: timeRange}, byTime("yyyy-MM-dd HH:mm:ss", "2026-03-23 02:00:01"))
+	}
+	w.add(6, wizardJob{where: idRange}, byID(7))
+	w.add(7, wizardJob{}, columns{"job_cron": "0 0 2 LW * ?", "child_jobid": "8"})
+	w.add(8, wizardJob{}, columns{"trigger_status": 0})
+	w.Says(2, "the key fits none", w.command("another key")...)
+	if _, err := os.Stat(w.folder); err == nil {
+		t.Fatal("the wrong key has written the folder")
+	}
+	w.Says(0, "still starts or runs 7 jobs", w.command(aesKey)...)
+	w.wantIn("shop/orders-1.json", `"connection": "the-shop"`, `"at": "0 2 * * *"`, `"paused": true`, "2026-03-23T02:00:01+08:00")
+	if text := w.read("shop/orders-1.json"); strings.Contains(text, "password") || strings.Contains(text, "1048576") {
+		t.Errorf("the job has a password or the limit of the wizard:\n%s", text)
+	}
+	w.Says(2, "only the server of a team knows", "run", w.folder+"/shop/orders-1.json")
+
+	for _, file := range []string{"shop/orders-2.json", "shop/orders-3.json", "shop/orders-6.json"} {
+		w.edit(file, `"channel": 3`, `"channel": 5`)
+	}
+	w.edit("shop/orders-4.json", "2026-03-23T", "2026-03-01T")
+	w.edit("shop/orders-7.json.draft", "0 0 2 LW * ?", "0 2 L * *")
+	dbrig.Must(0, os.Remove(w.folder+"/shop/orders-5.json"))(t)
+	dbrig.Must(0, os.Rename(w.folder+"/shop/orders-7.json.draft", w.folder+"/shop/orders-7.json"))(t)
+	w.db.Exec("UPDATE job_info SET trigger_status = 0, inc_start_time = '2026-03-24 02:00:02', inc_start_id = '9'",
+		"UPDATE job_info SET job_cron = '0 0 3 * * ?' WHERE id = 3")
+	report := w.importAll()
+	for id, want := range map[int]dataxweb.Outcome{1: dataxweb.Updated, 2: dataxweb.Kept, 3: dataxweb.Kept, 4: dataxweb.Kept,
+		5: dataxweb.Removed, 6: dataxweb.Kept, 7: dataxweb.Kept, 8: dataxweb.Updated} {
+		j := report[id]
+		if j.Outcome != want || j.IsActive || (len(j.NeedsPerson) > 0) != (id == 4) || (len(j.Advice) > 0) != (id == 3 || id == 5) {
+			t.Errorf("job %d: %+v, want %s", id, j, want)
+		}
+	}
+	const moved = "2026-03-24T02:00:02+08:00"
+	w.wantIn("shop/orders-1.json", moved)
+	w.wantIn("shop/orders-2.json", moved, `"channel": 5`)
+	w.wantIn("shop/orders-3.json", moved, `"channel": 5`, `"0 2 * * *"`)
+	w.wantIn("shop/orders-3.json.new", moved, `"0 3 * * *"`)
+	w.wantIn("shop/orders-4.json", "2026-03-01T")
+	w.wantIn("shop/orders-6.json", `"startLocation": "9"`, `"channel": 5`)
+	w.wantIn("shop/orders-8.json", `"shop/orders-7.json"`)
+	if third := w.importAll(); third[1].Outcome != dataxweb.Unchanged || third[2].Outcome != dataxweb.Kept || len(third[4].NeedsPerson) == 0 {
+		t.Errorf("the third import: %+v", third)
+	}
+	w.Says(0, "the-shop", "connections", "test")
+}
+
+func TestImportTakesOtherSecretsOutOfTheJob(t *testing.T) {
+	const secret = "planted-secret"
+	w := newDataXWeb(t)
+	w.add(1, wizardJob{}, columns{"job_json": `{"job": {"setting": {"speed": {"channel": 1}}, "content": [{
+		"reader": {"name": "mysqlreader", "parameter": {"username": "u", "column": ["id"],
+			"connection": [{"table": ["t"], "jdbcUrl": ["jdbc:mysql://127.0.0.1:1/db?password=` + secret + `"]}]}},
+		"writer": {"name": "ftpwriter", "parameter": {"protocol": "ftp", "host": "127.0.0.1", "username": "u", "password": "` + secret + `",
+			"path": "/in", "fileName": "rows", "writeMode": "truncate"}}}]}}`})
+	out := w.Says(0, "1 written", w.command(aesKey)...)
+	if text := w.read(w.importAll()[1].File); strings.Contains(out+text+w.read("../.weft/site.json"), secret) {
+		t.Errorf("the secret is in:\n%s\n%s", out, text)
+	}
+	files := dbrig.Must(filepath.Glob(w.folder + "/.weft-team/secrets/*"))(t)
+	for _, file := range files {
+		if dbrig.Must(os.Stat(file))(t).Mode().Perm() != 0o600 || !strings.Contains(string(dbrig.Must(os.ReadFile(file))(t)), secret) {
+			t.Errorf("%s is readable by others, or lacks the secret", file)
+		}
+	}
+	if len(files) != 2 {
+		t.Errorf("the secret files are %v", files)
+	}
+}
