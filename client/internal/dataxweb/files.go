@@ -109,7 +109,7 @@ func (t *translation) noteRemoved(known importedJob) {
 // keep changes only the position in a file that a person has edited, because an old position would load rows twice.
 func (im *importer) keep(ctx context.Context, t *translation, file, old, text string, now importedJob) error {
 	known := im.state.Jobs[t.key()]
-	if file == t.file && known.Shape == now.Shape { // the person has seen these reasons
+	if file == t.file && known.Shape == now.Shape && (known.IsDraft || !now.IsDraft) { // the person has seen these reasons
 		t.blockers, t.advice = nil, nil
 	}
 	if file != t.file && len(t.blockers) == 0 {
