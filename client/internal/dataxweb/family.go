@@ -68,8 +68,12 @@ func (im *importer) takeParents(t *translation) {
 	}
 	times, err := schedule.ParseTimes(t.times)
 	last := t.history.time("last_success", im.DatabaseZone).In(im.Zone)
-	if err == nil && !last.IsZero() && t.schedule.Params["partition"] != "" &&
-		times.Last(last).Format(time.DateOnly) != last.Format(time.DateOnly) {
+	if err != nil || last.IsZero() || t.schedule.Params["partition"] == "" {
+		return
+	}
+	const longestParent = 12 * time.Hour // a later start was by hand
+	planned := times.Last(last)
+	if planned.Day() != last.Day() && last.Sub(planned) < longestParent {
 		t.block("it has last run on a later day than its parent was planned for. weft takes the day of the parent, so check its partition")
 	}
 }
