@@ -203,8 +203,10 @@ func (im *importer) checkSchedule(t *translation, text string) error {
 		return err
 	}
 	_, err := im.Client.PlanSchedule(trial, client.ScheduleOptions{At: t.times, Zone: im.Zone.String(), Scheduler: client.Server})
-	if problem, ok := errors.AsType[*client.Error](err); ok {
-		t.block("%s", withHint(strings.TrimPrefix(problem.Message, "schedule "+trial+": "), problem.Hint))
+	if problem, ok := errors.AsType[*errcode.Error](err); ok {
+		t.block("%s", withHint(problem.Err.Error(), problem.Hint))
+	} else if err != nil {
+		t.block("%v", err)
 	}
 	return os.Remove(trial)
 }

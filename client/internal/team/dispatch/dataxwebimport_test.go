@@ -19,7 +19,9 @@ func (w *dataXWeb) read(file string) string {
 func (w *dataXWeb) edit(file, old, with string) {
 	w.T.Helper()
 	w.wantIn(file, old)
-	dbrig.Must(0, os.WriteFile(filepath.Join(w.folder, file), []byte(strings.Replace(w.read(file), old, with, 1)), 0o644))(w.T)
+	edited := filepath.Join(w.folder, "edited.tmp") // a server must not see half a file
+	dbrig.Must(0, os.WriteFile(edited, []byte(strings.Replace(w.read(file), old, with, 1)), 0o644))(w.T)
+	dbrig.Must(0, os.Rename(edited, filepath.Join(w.folder, file)))(w.T)
 }
 
 func (w *dataXWeb) wantIn(file string, texts ...string) {

@@ -85,7 +85,7 @@ func (w *week) passTime(until time.Time) {
 		at := w.newest.Add(2 * time.Hour)
 		w.data.Exec(fmt.Sprintf("INSERT INTO src (ts, epoch) VALUES ('%s', %d)", at.Format(time.DateTime), at.Unix()))
 	}
-	w.offset.Store(int64(time.Until(until)))
+	w.offset.Store(int64(time.Until(until) + time.Second))
 }
 
 // runDataXWeb leaves the rows, the positions and the log of a night of DataX-Web.
@@ -123,11 +123,11 @@ func (w *week) startServer() {
 	}
 }
 
-// night waits until all runs of a day have ended. It kills some of them at random steps, and the server after the second of
+// night waits until all runs up to a time have ended. It kills some of them at random steps, and the server after the second of
 // these. It returns the files that have failed.
-func (w *week) night(day int) (failed []string) {
+func (w *week) night(at time.Time) (failed []string) {
 	const anyPoint, killsPerNight, mostSteps = "*", 6, 24
-	w.passTime(march(day, 3))
+	w.passTime(at)
 	w.points.Kill(w.t, anyPoint, w.random.IntN(mostSteps))
 	kills, causes := 0, map[string]string{}
 	dbrig.Must(0, cluster.Await(w.t.Context(), 10*rig.Timeout, "the end of the night", func(context.Context) error {
@@ -149,7 +149,7 @@ func (w *week) night(day int) (failed []string) {
 				if r.State == scheduler.Waiting && r.Due.After(now()) {
 					w.offset.Add(int64(time.Second)) // the pause before a retry passes faster
 				}
-				if (r.State == scheduler.Failed || r.State == scheduler.Killed) && (j.IsOwed(r) || r.Planned.Day() == day) {
+				if (r.State == scheduler.Failed || r.State == scheduler.Killed) && (j.IsOwed(r) || r.Planned.Day() == at.Day()) {
 					failed = append(failed, j.File)
 					causes[r.ID] = r.Cause
 				} else if !r.State.IsFinal() && !r.NeedsPerson() {
@@ -172,7 +172,7 @@ func (w *week) night(day int) (failed []string) {
 
 func (w *week) goodNight(day, jobs int) {
 	w.t.Helper()
-	if failed := w.night(day); failed != nil {
+	if failed := w.night(march(day, 3)); failed != nil {
 		w.t.Fatalf("on day %d these jobs have failed: %q", day, failed)
 	}
 	for id := 1; id <= jobs; id++ {
@@ -187,13 +187,54 @@ func (w *week) goodNight(day, jobs int) {
 	w.t.Logf("day %d: %d jobs have the right rows, after %d kills", day, jobs, w.kills)
 }
 
-func TestImportedJobsGoThroughAWeek(t *testing.T) {
+func newWeek(t *testing.T) *week {
 	w := &week{dataXWeb: newDataXWeb(t), t: t, points: dbrig.Program.PointsFor(t), random: rand.New(rand.NewPCG(1, 0)), newest: march(21, 0)}
 	realNow := now
 	now = func() time.Time { return realNow().Add(time.Duration(w.offset.Load())) }
-	defer func() { now = realNow }()
-
+	t.Cleanup(func() { now = realNow })
 	w.data.Exec("CREATE TABLE src (id int AUTO_INCREMENT PRIMARY KEY, ts datetime, epoch bigint)")
+	return w
+}
+
+// The ledger refuses a date that a job has appended already. Several windows of one day are no such case.
+func TestImportedJobsRunEachHour(t *testing.T) {
+	w := newWeek(t)
+	hourly := []int{3, 4, 5}
+	for _, id := range hourly {
+		row := columns{"job_cron": "0 0 * * * ?"}
+		maps.Copy(row, kindOf(id).row)
+		w.add(id, kindOf(id).wizardJob, row)
+		w.data.Exec(fmt.Sprintf("CREATE TABLE t%d (id int, ts datetime)", id))
+	}
+	coarse := byTime("yyyy-MM-dd", firstStart)
+	coarse["job_cron"] = "0 0 * * * ?"
+	w.add(6, wizardJob{where: timeRange}, coarse)
+	report := w.importAll()
+	if got := report[6].NeedsPerson; len(got) != 1 || !strings.HasPrefix(got[0], "the job appends the rows of a date") {
+		t.Errorf("an hourly job whose times are days: %q", got)
+	}
+	w.passTime(march(22, 21))
+	w.startServer()
+	defer func() { w.stop() }()
+	dbrig.Must(0, w.server.Change(func(m *scheduler.Machine, now time.Time) error {
+		for _, id := range hourly {
+			m.Pause(now, report[id].File, "")
+		}
+		return nil
+	}))(t)
+	for _, hour := range []int{21, 22, 23, 24, 25, 29, 30, 31} {
+		if failed := w.night(march(22, hour)); failed != nil {
+			t.Fatalf("at hour %d these jobs have failed: %q", hour, failed)
+		}
+		for _, id := range hourly {
+			dbrig.Same(t, fmt.Sprintf("job %d at hour %d", id, hour), w.data.Rows(kindOf(id).rowsAfter(march(22, hour))+" ORDER BY id"),
+				w.data.Rows(fmt.Sprintf("SELECT id, ts FROM t%d ORDER BY id", id)))
+		}
+	}
+}
+
+func TestImportedJobsGoThroughAWeek(t *testing.T) {
+	w := newWeek(t)
 	for id := 1; id <= runningJobs; id++ {
 		kind := kindOf(id)
 		group := (id - 1) / kindsOfJobs
@@ -249,7 +290,7 @@ func TestImportedJobsGoThroughAWeek(t *testing.T) {
 
 	// A job by time and one by id fail for a night. Nobody repeats them.
 	w.data.Exec("RENAME TABLE t4 TO away4, t8 TO away8")
-	if failed := w.night(29); !slices.Equal(failed, []string{report[4].File, report[8].File}) {
+	if failed := w.night(march(29, 3)); !slices.Equal(failed, []string{report[4].File, report[8].File}) {
 		t.Fatalf("these jobs have failed: %q", failed)
 	}
 	w.data.Exec("RENAME TABLE away4 TO t4, away8 TO t8")
