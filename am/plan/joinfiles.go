@@ -24,7 +24,7 @@ func makeOrJoinFiles(ctx context.Context, o Options) (*Result, error) {
 	if err == nil && addsNoColumn(ctx, o, joined) {
 		return joined, nil
 	}
-	if err != nil && plugins.ClassOf(err) == plugins.Transient {
+	if err != nil { // the hint to join the files would not help
 		return nil, err
 	}
 	if o.Spec.FrontEnd().HasFile() {

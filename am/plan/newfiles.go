@@ -71,6 +71,22 @@ func refuseInboxSettings(s job.Setting) error {
 		"the job reads all files, so the setting %s has no effect", key)
 }
 
+// skipFilesWithoutRows treats the new files of an inbox as empty ones, if they have neither rows nor columns. They do not count
+// as loaded yet. It returns false for a run that must also remove rows.
+func skipFilesWithoutRows(made *Result) bool {
+	if made.Plan.NewFiles == nil {
+		return false
+	}
+	files := *made.Plan.NewFiles
+	if !files.MayLeaveOut() || len(files.Replaced) > 0 {
+		return false
+	}
+	made.Findings = append(made.Findings, plugins.Finding{Severity: plugins.Note, Key: "newFiles", Text: "no new file has a row"})
+	files.New, files.Twins = 0, job.NamedFiles{}
+	made.Plan.NewFiles = &files
+	return true
+}
+
 // planWithoutFiles completes a plan that has no new file.
 func planWithoutFiles(o Options, made *Result) error {
 	made.Size = SizeOf(o.Spec.Setting, 0)

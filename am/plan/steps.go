@@ -113,6 +113,9 @@ func planSource(ctx context.Context, o Options) (withSource, error) {
 	}
 	columns, err := readColumns(ctx, o, made)
 	if errors.Is(err, plugins.ErrNoRows) {
+		if skipFilesWithoutRows(made) {
+			return withSource{Result: made}, nil
+		}
 		columns, err = columnsWithoutRows(ctx, o, plan, err)
 	}
 	if err != nil {

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"slices"
@@ -138,29 +139,62 @@ func (in *inbox) newFiles() (*job.NewFiles, error) {
 	return nil, fault.OfFile(first.Path, fault.Fatal(first.Reason, "no file is loaded. Mend or remove each bad file, and the next run goes on", "%s", DescribeBadFiles(&files)))
 }
 
-// makeWithoutBadFiles plans again if some files of an inbox cannot be planned, while others can.
+// makeWithoutBadFiles plans again if some files of an inbox cannot be loaded, while others can.
 func makeWithoutBadFiles(ctx context.Context, o Options) (*Result, error) {
 	in := new(inbox)
 	if o.Discarded != nil {
 		in.bad = slices.Clone(o.Discarded.BadFiles)
 	}
 	o.inbox = in
-	made, failure := makeOrConvert(ctx, o)
-	if failure == nil || in.chosen == nil || !in.chosen.MayLeaveOut() || !fault.MayComeFromFile(failure) || len(in.remaining()) < 2 {
-		return made, failure
+	for {
+		made, err := makeWithoutRefusedFiles(ctx, o)
+		if err != nil || !o.ScansKeys || !changesColumnsForInbox(made) {
+			return made, err
+		}
+		bad, err := readForBadFiles(ctx, o, made.Plan)
+		if err != nil {
+			return nil, err
+		}
+		if len(bad) == 0 {
+			return made, nil
+		}
+		in.bad = append(in.bad, bad...)
 	}
-	if plugins.ReasonOf(failure) == plugins.ReasonHiddenValues { // the guards of masks must see all files
-		return nil, failure
+}
+
+// makeWithoutRefusedFiles leaves out the files that cannot be planned alone, and then those that do not go with the others.
+func makeWithoutRefusedFiles(ctx context.Context, o Options) (*Result, error) {
+	in := o.inbox
+	made, failure := makeOrConvert(ctx, o)
+	if !in.mayBlameSomeFiles(failure) {
+		return made, failure
 	}
 	search := &badFileSearch{o: o}
 	if err := search.divide(ctx, in.remaining()); err != nil {
 		return nil, err
 	}
 	in.bad = append(in.bad, search.bad...)
-	if !search.hasGoodFile || len(search.bad) == 0 || len(in.remaining()) == 0 {
+	if !search.hasGoodFile || len(in.remaining()) == 0 {
 		return nil, failure
 	}
+	if len(search.bad) > 0 {
+		made, failure = makeOrConvert(ctx, o)
+	}
+	if !in.mayBlameSomeFiles(failure) || !in.mayHaveOddFiles(failure) {
+		return made, failure
+	}
+	odd, err := search.findOddFiles(ctx, in.remaining())
+	if len(odd) == 0 || err != nil {
+		return nil, cmp.Or(err, failure)
+	}
+	in.bad = append(in.bad, odd...)
 	return makeOrConvert(ctx, o)
+}
+
+// mayBlameSomeFiles reports whether a plan with fewer files may succeed. The guards of masks must see all files.
+func (in *inbox) mayBlameSomeFiles(failure error) bool {
+	return failure != nil && in.chosen != nil && in.chosen.MayLeaveOut() && fault.MayComeFromFile(failure) &&
+		plugins.ReasonOf(failure) != plugins.ReasonHiddenValues && len(in.remaining()) > 1
 }
 
 // keepRowsOfUnreadFiles limits NewFiles.Replaced to the files of the splits. So a changed file that is bad keeps its old rows.

@@ -213,7 +213,7 @@ func TestGiveUpCountsTheDoubledRowsWithoutAProof(t *testing.T) {
 	n, _ := newSmallShift(t)
 	n.exec(n.target, "INSERT INTO t VALUES (0, 'older')")
 	n.file("in/a.csv", "id,a\n1,x\n2,x\n3,\n")
-	load := []string{"copy", n.dir + "/in/*.csv", n.target + "/t", "--new-files", "--append"}
+	load := []string{"copy", n.dir + "/in/*.csv", n.target + "/t", "--new-files", "--append", "--writer=preSql=SELECT 1"} // such a job stages no rows
 	n.run(load...).want(t, 3)
 	n.file("in/a.csv", "id,a\n1,x\n2,x\n3,y\n")
 	n.refused(1, load...)

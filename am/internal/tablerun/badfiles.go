@@ -8,7 +8,6 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/plan"
@@ -178,14 +177,11 @@ func (r *Run) countDirtyRows(ctx context.Context, paths []string) ([]*dirtyFile,
 	if err != nil {
 		return nil, err
 	}
-	pathOf := map[string]string{}
-	for _, p := range paths {
-		pathOf[strings.TrimPrefix(p, "file://")] = p
-	}
+	fileOf := plan.FileFinder(paths)
 	files := map[string]*dirtyFile{}
 	for _, name := range r.dirtyFileNames(state.Units(r.splits.Len())) {
 		err := dirty.Each(ctx, r.Folder.FS, path.Join(r.Folder.DirtyDir(), name), func(row dirty.Row) error {
-			source := fileOfPlace(row.Place, pathOf)
+			source := fileOf(row.Place)
 			if source == "" {
 				return nil
 			}
@@ -202,16 +198,6 @@ func (r *Run) countDirtyRows(ctx context.Context, paths []string) ([]*dirtyFile,
 	return slices.SortedFunc(maps.Values(files), func(a, b *dirtyFile) int {
 		return cmp.Or(cmp.Compare(b.rows, a.rows), cmp.Compare(a.Path, b.Path))
 	}), nil
-}
-
-// fileOfPlace returns the path with which a dirty.Row.Place begins; "" if there is none. A comma follows that path.
-func fileOfPlace(place string, pathOf map[string]string) string {
-	for end := strings.LastIndex(place, ", "); end > 0; end = strings.LastIndex(place[:end], ", ") {
-		if path := pathOf[place[:end]]; path != "" {
-			return path
-		}
-	}
-	return ""
 }
 
 func describeDirty(row dirty.Row) string {

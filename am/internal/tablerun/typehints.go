@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/files/typedfile"
 	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
@@ -66,6 +67,9 @@ func (r *Run) findMisfits(ctx context.Context, units []plugins.Manifest) (misfit
 		}
 		err := dirty.Each(ctx, r.Folder.FS, path.Join(r.Folder.DirtyDir(), name), func(row dirty.Row) error {
 			left--
+			if row.Code == plugins.RowPrecision && strings.Contains(row.Cause, typedfile.HasNanos) {
+				return nil
+			}
 			if m := (misfit{row.Column, row.Code}); slices.Contains(ofType, row.Code) && !slices.Contains(misfits, m) {
 				misfits = append(misfits, m)
 			}

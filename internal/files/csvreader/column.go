@@ -67,6 +67,9 @@ func (l *layout) bind(f *file) error {
 	var err error
 	names, hint := newHeader(f.header), remedy.None
 	if c.found != nil && c.everything() {
+		if c.found.MatchesSnakeCase {
+			names = newHeader(c.found.respell(f.header))
+		}
 		places, l.unused, err = c.found.places(names, l.width, c.joinsByName())
 	} else {
 		places = make([]int, len(l.columns))
@@ -78,7 +81,7 @@ func (l *layout) bind(f *file) error {
 		}
 	}
 	if err != nil && c.everything() && c.isNative() && !c.joinsByName() {
-		hint = filesource.JoinHint
+		hint = l.hintForOtherHeader(names)
 	}
 	if err == nil {
 		l.fields, err = f.fields(c, l.columns, places)

@@ -130,6 +130,7 @@ func TestWarningsOfInference(t *testing.T) {
 		{"f.csv", "id,v\n1,2026-02-28\n2,2026-02-30\n", "", resembles + `: "2026-02-30" does not fit`},
 		{"f.csv", "id,v\n1,1\n2,2\n3,120 kg\n", "", resembles + `: "120 kg" does not fit`},
 		{"f.csv", "id,a,b,c,d,e\n1,536365,112-3456789-1234567,0x00401000,1234 5678 90,00:1a:22:33:44:55\n2,C536379,113-3456789-1234567,0x00401008,1234 5678 91,00:1a:22:33:44:56\n", "", ""},
+		{"f.jsonl", `{"ids":",ci37868143,"}` + "\n" + `{"ids":",ak18384056,"}`, "", ""},
 		{"f.jsonl", `{"v":"¥28.16"}`, "", `add "currency": "¥"`},
 		{"f.jsonl", `{"v":"¥28.16"}`, `,"currency":"¥","decimalSeparator":"."`, ""},
 		{"f.csv", "a,b\n01/04/2026,25/03/2026\n", "", "in the order of another column"},
@@ -149,6 +150,10 @@ func TestWarningsOfInference(t *testing.T) {
 	pages := write(t, map[string]string{"a.json": `{"data":[{"id":1}]}`, "b.json": `{"data":[{"id":2}],"refunds":[{"id":3}]}`})
 	if got := warningsOf(t, readerOf(t, pages, `{"path":["DIR"],"infer":true}`)); !strings.Contains(got, "not read: refunds") {
 		t.Errorf("the key of a later file is not named: %q", got)
+	}
+	laterRows := write(t, map[string]string{"a.csv": "d,i\n", "b.csv": "d,i\n2024-01-01,3\n"})
+	if got := warningsOf(t, readerOf(t, laterRows, `{"path":["DIR"],"infer":true}`)); got != "" {
+		t.Errorf("a later file confirms the header: %q", got)
 	}
 	masked := readerOf(t, write(t, map[string]string{"f.csv": "id,v\n1,1.50\n2,2.50\n3,3.5.0\n"}), `{"path":["DIR"],"infer":true}`)
 	masked.setup.Transform = transform.Steps{{Columns: []transform.Computed{{Name: "v", Expression: "md5(v)"}}}}

@@ -52,6 +52,8 @@ type inferred struct {
 	HasOneLineRows bool `json:"oneLineRows,omitempty"`
 	// HasFormulas says that a field such as ="01067" is read as its text.
 	HasFormulas bool `json:"formulas,omitempty"`
+	// MatchesSnakeCase says that the names in two headers mean one column if they are equal in snake_case.
+	MatchesSnakeCase bool `json:"snakeCase,omitempty"`
 	// Edges are the lines that the files have above and below their rows.
 	Edges edges `json:"edges,omitzero"`
 }

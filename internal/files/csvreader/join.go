@@ -7,6 +7,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/infer"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/snakecase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -32,7 +34,7 @@ func (s *Saved) SelectMerged(catalogue filesource.Catalogue, tables []plugins.Ta
 // addNewColumns adds the columns of a header that no earlier file has.
 func (t *typeSample) addNewColumns(f *file) error {
 	isFirst := len(t.columns) == 0
-	added := t.union.Add(f.header)
+	added := t.union.Add(t.found.respell(f.header))
 	if isFirst {
 		return nil
 	}
@@ -57,9 +59,43 @@ func (t *typeSample) addNewColumns(f *file) error {
 	return nil
 }
 
+// respell returns a header in which order_id has become OrderID, if an earlier file has that name and the job has snakeCase.
+func (f *inferred) respell(names []string) []string {
+	if !f.MatchesSnakeCase || names == nil || f.Fields == nil {
+		return names
+	}
+	own, known := newHeader(names), newHeader(f.Fields)
+	missing := map[string]string{}
+	for _, field := range f.Fields {
+		if field != "" && own.places(field) == nil {
+			missing[snakecase.Of(field)] = field
+		}
+	}
+	names = slices.Clone(names)
+	for i, name := range names {
+		key := snakecase.Of(name)
+		if missing[key] != "" && name != "" && known.places(name) == nil {
+			names[i] = missing[key]
+			delete(missing, key)
+		}
+	}
+	return names
+}
+
+const otherTableHint = "check that it has a header, and the delimiter of the other files; or read it in another job"
+
+// hintForOtherHeader offers to join the files only if that can work.
+func (l *layout) hintForOtherHeader(names *header) plugins.Advice {
+	isThere := func(name string) bool { return name != "" && names.places(name) != nil }
+	if names != nil && l.config.found != nil && !slices.ContainsFunc(l.config.found.Fields, isThere) {
+		return remedy.Hint(otherTableHint)
+	}
+	return filesource.JoinHint
+}
+
 // noCommonColumn refuses a file that is probably no part of the table.
 func noCommonColumn(f *file) error {
-	return filesource.Fatal(plugins.ReasonSchema, "open "+f.name(), "check that it has a header, and the delimiter of the other files; or read it in another job",
+	return filesource.Fatal(plugins.ReasonSchema, "open "+f.name(), otherTableHint,
 		fmt.Errorf("its header (%s) has none of the columns", newHeader(f.header)))
 }
 

@@ -20,6 +20,8 @@ type memory struct {
 	// Encoding is that of the last file that was not in UTF-8.
 	Encoding       string `json:"encoding,omitempty"`
 	FieldDelimiter string `json:"fieldDelimiter,omitempty"`
+	// KeepsSpaces says that the values have kept the spaces after the delimiter.
+	KeepsSpaces bool `json:"keepsSpaces,omitempty"`
 	// Types are keyed by a hash of the column's name, which may be a value if the file lacks its header.
 	Types map[string]string `json:"types,omitempty"`
 	Edges edges             `json:"edges,omitzero"`
@@ -101,7 +103,8 @@ func (t *typeSample) decideWithEarlier() (infer.Result, error) {
 	if err != nil {
 		return result, err
 	}
-	t.learned = memory{Notation: next, Encoding: t.earlier.Encoding, FieldDelimiter: c.format().Delimiter, Types: map[string]string{}}
+	t.learned = memory{Notation: next, Encoding: t.earlier.Encoding, FieldDelimiter: cmp.Or(t.spacedDelimiter, c.format().Delimiter),
+		KeepsSpaces: t.keepsSpaces, Types: map[string]string{}}
 	if c.dividesAtBlanks() { // it is never inferred
 		t.learned.FieldDelimiter = ""
 	}
@@ -122,4 +125,33 @@ func (t *typeSample) decideWithEarlier() (infer.Result, error) {
 	}
 	result.Doubts = append(result.Doubts, against...)
 	return result, nil
+}
+
+// checkEachFile keeps a file that departs from the earlier ones from changing the dates or the numbers of its neighbours.
+// Only in that rare case does it sample each file by itself.
+func (t *typeSample) checkEachFile(ctx context.Context) error {
+	departure := t.types.Departure(t.earlier.Notation, t.form())
+	if departure == (infer.Notation{}) || len(t.sample) < 2 {
+		return nil
+	}
+	files, err := t.ListFiles(ctx)
+	if err != nil {
+		return err
+	}
+	for f := range files.All() {
+		reader, found := *t.Reader, *t.found
+		reader.sampledKeys, found.Fields, found.Places = nil, nil, nil
+		config, err := t.sampler.config.with(&found)
+		if err != nil {
+			return err
+		}
+		alone, err := (&sampler{Reader: &reader, sample: []filesource.File{f}, found: &found, earlier: t.earlier}).collect(ctx, config)
+		if err != nil {
+			return err
+		}
+		if err := alone.types.CheckBeside(departure, t.earlier.Notation, t.form()); err != nil {
+			return unclear("the types of "+f.Path(), err)
+		}
+	}
+	return nil
 }

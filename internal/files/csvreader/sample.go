@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/infer"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -45,6 +46,9 @@ type sampler struct {
 	shapedBy string
 	// hasSeparatorLine says that a line such as sep=; gives the delimiter.
 	hasSeparatorLine bool
+	// spacedDelimiter is what the next files must know in place of the delimiter, or empty. keepsSpaces is that of memory.
+	spacedDelimiter string
+	keepsSpaces     bool
 	// plainText is nil unless the first file seems to have comments, or columns that spaces divide.
 	plainText *infer.Unclear
 	// skipsTypes leaves the longest step out. isText says that the files have no types of their own.
@@ -81,6 +85,8 @@ func (s *sampler) infer(ctx context.Context) error {
 	case config.FileType == workbook:
 		steps = steps[1:]
 	}
+	transforms, _ := s.setup.Transform.(transform.Steps)
+	s.found.MatchesSnakeCase = transforms.HasSnakeCase()
 	s.isText, s.isLearning = true, true
 	defer func() { s.isLearning = false }()
 	if err := s.recallEarlier(ctx); err != nil {
@@ -286,7 +292,7 @@ func (s *sampler) findShape(ctx context.Context, c *Config) error {
 	}
 	headerHint := remedy.JobHint("add %s if that row names the columns, or %s if it is data", remedy.Reader("header", "true"), remedy.Reader("header", "false"))
 	first := ""
-	for _, f := range s.sample {
+	for i, f := range s.sample {
 		lines, err := s.headOf(ctx, c, f, first == "")
 		if err != nil {
 			return err
@@ -315,7 +321,7 @@ func (s *sampler) findShape(ctx context.Context, c *Config) error {
 				"%s is read from line %d on: what stands above is taken for a title", first, shape.TitleLines+1)
 		}
 		isEmptyTable := shape.IsAlone && (infer.IsPlainlyHeader(shape.First) || slices.ContainsFunc(shape.First, s.knowsColumn))
-		if shape.IsAssumed && !isEmptyTable {
+		if shape.IsAssumed && !isEmptyTable && !(shape.IsAlone && s.confirmsHeader(ctx, c, s.sample[i+1:], shape.First)) {
 			s.warn("header", headerHint, "the first row of %s is taken for the header, but all columns are text", first)
 		}
 		if header == nil && !shape.HasHeader && c.everything() {
@@ -335,6 +341,21 @@ func (s *sampler) findShape(ctx context.Context, c *Config) error {
 		}
 	}
 	return nil
+}
+
+// confirmsHeader reports whether the first of some files that has rows shows that these names are a header.
+func (s *sampler) confirmsHeader(ctx context.Context, c *Config, files []filesource.File, names []string) bool {
+	for _, f := range files {
+		lines, err := s.headOf(ctx, c, f, false)
+		if err != nil { // the next steps report it
+			return false
+		}
+		shape, err := infer.FindShape(lines, nil, !c.Has("skipLines"))
+		if err != nil || shape.Width > 0 && !shape.IsAlone {
+			return err == nil && shape.HasHeader && !shape.IsAssumed && slices.Equal(shape.First, names)
+		}
+	}
+	return false
 }
 
 // headOf returns the first rows of a file, after the lines that the job skips.
@@ -414,10 +435,11 @@ func (s *sampler) findPunctuation(c *Config, name string, head []byte, separator
 		s.found.Quote = new(string(format.Quote))
 		s.warn("quote", remedy.Hint(`set quote to "'" if that is right, or to "" to keep them`), "single quotes in %s are taken to enclose fields", name)
 	}
-	if s.found.Trims = format.Loose != usual.Loose; s.found.Trims {
-		s.findings = append(s.findings, plugins.Finding{Severity: plugins.Note, Key: "csvReaderConfig", Hint: `{"trimWhitespace": false} keeps them`,
-			Text: "tabs follow values of " + name + ", so tabs and spaces around all values are dropped"})
+	s.found.Trims = false
+	if format.Loose != usual.Loose {
+		s.trimValues("tabs follow values of " + name)
 	}
+	s.findSpaces(name, head, format)
 	if format.Backslash != usual.Backslash {
 		s.found.Escape = `\`
 		s.warn("escapeChar", remedy.Hint(`set escapeChar to "\\" if that is right, or to ""`), "backslashes in %s are taken for escapes, because they stand before quotes in values", name)
@@ -425,7 +447,14 @@ func (s *sampler) findPunctuation(c *Config, name string, head []byte, separator
 	return nil
 }
 
-// comparePunctuation refuses a file whose values would change by the quote or the escape of the first one.
+// trimValues drops the tabs and spaces around all values, and tells the user why.
+func (s *sampler) trimValues(why string) {
+	s.found.Trims = true
+	s.findings = append(s.findings, plugins.Finding{Severity: plugins.Note, Key: "csvReaderConfig", Hint: `{"trimWhitespace": false} keeps them`,
+		Text: why + ", so tabs and spaces around all values are dropped"})
+}
+
+// comparePunctuation refuses a file whose values would change by the delimiter, the quote or the escape of the first one.
 func (s *sampler) comparePunctuation(ctx context.Context, c *Config) error {
 	if c.FileType == workbook {
 		return nil
@@ -437,7 +466,11 @@ func (s *sampler) comparePunctuation(ctx context.Context, c *Config) error {
 		}
 		err := s.withText(ctx, c, f, func(text *textfile.Text) (bool, error) {
 			head, err := readLines(text, headBytes/16)
-			if key := infer.OtherPunctuation(head, s.config.format(), c.format(), open); key != "" {
+			key := infer.OtherPunctuation(head, s.config.format(), c.format(), open)
+			if key == "" && s.hasStraySpaces(head, c.format()) {
+				key = "fieldDelimiter"
+			}
+			if key != "" {
 				why := fmt.Sprintf("%s needs another %s than %s, or its values would change", text.Name, key, s.shapedBy)
 				return false, unclear("the format", infer.NewUnclear(why, "read them in two jobs, or set %s for all", remedy.Reader(key, "")))
 			}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -33,6 +34,9 @@ func (s *sampler) findRowsPath(ctx context.Context, c *Config) error {
 	if c.Has("rowsPath") || c.RowsPath != "" || c.SkipLines > 0 || len(s.sample) == 0 {
 		return nil
 	}
+	if err := s.skipBlankFiles(ctx, c); err != nil {
+		return err
+	}
 	a, err := s.readAnswer(ctx, c, s.sample[0])
 	if a == nil { // the next steps report a broken file
 		return err
@@ -55,6 +59,24 @@ func (s *sampler) findRowsPath(ctx context.Context, c *Config) error {
 	case len(a.lists) == 1 && !mayBeRow:
 		s.found.RowsPath = a.lists[0]
 		return s.warnOfUnreadKeys(ctx, c, a)
+	}
+	return nil
+}
+
+// skipBlankFiles lets the sample begin with a file that has more than white space, if there is one.
+func (s *sampler) skipBlankFiles(ctx context.Context, c *Config) error {
+	const blankBytes = 4096
+	for len(s.sample) > 1 {
+		isBlank := true
+		err := s.withText(ctx, c, s.sample[0], func(text *textfile.Text) (bool, error) {
+			head, err := io.ReadAll(io.LimitReader(text, blankBytes))
+			isBlank = len(head) < blankBytes && len(bytes.TrimSpace(head)) == 0
+			return isBlank, err
+		})
+		if err != nil || !isBlank {
+			return err
+		}
+		s.sample = s.sample[1:]
 	}
 	return nil
 }

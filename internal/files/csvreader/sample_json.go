@@ -62,6 +62,7 @@ func (t *typeSample) readJSON(ctx context.Context, source filesource.File) error
 				return true, nil
 			case isBroken:
 				lines++
+				t.firstBroken = cmp.Or(t.firstBroken, fmt.Errorf("no row of %s can be read: %w", text.Name, err))
 				continue
 			case err != nil:
 				return false, err

@@ -34,6 +34,8 @@ type typeSample struct {
 	hasLineEnds   bool
 	joining       string
 	repeatsHeader bool
+	// firstBroken describes a line of JSON that could not be read. The files then do not count as empty.
+	firstBroken error
 	// union has the names in the headers, if the files are joined by them.
 	union filesource.ColumnUnion
 }
@@ -43,6 +45,30 @@ func (s *sampler) findTypes(ctx context.Context, c *Config) error {
 	if s.found.HasDocuments {
 		return nil
 	}
+	t, err := s.collect(ctx, c)
+	if err != nil {
+		return err
+	}
+	switch {
+	case c.FileType == jsonLines || c.FileType == workbook || !s.config.infersQuote() || t.hasLineEnds:
+	case t.joining != "":
+		return unclear("the quote of "+t.joining, &infer.Unclear{Why: joinedRows, Hint: joinedRowsHint})
+	default:
+		t.found.HasOneLineRows = true
+	}
+	if len(t.columns) == 0 {
+		cause := cmp.Or(t.firstBroken, plugins.ErrNoRows)
+		return filesource.Fatal(plugins.ReasonSchema, "describe columns", "list the columns in column", fmt.Errorf("%w, and the job lists no columns", cause))
+	}
+	if err := t.checkEachFile(ctx); err != nil {
+		return err
+	}
+	t.findings = append(t.findings, t.union.Findings()...)
+	return t.decide()
+}
+
+// collect reads the columns and the values of the sample.
+func (s *sampler) collect(ctx context.Context, c *Config) (*typeSample, error) {
 	t := &typeSample{sampler: s, config: c, types: infer.NewTypes(c.Spelling)}
 	if !c.everything() {
 		for _, spec := range c.Column {
@@ -65,25 +91,13 @@ func (s *sampler) findTypes(ctx context.Context, c *Config) error {
 			t.rowsLeft = math.MaxInt64
 		}
 		if err := read(ctx, f); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	switch {
-	case c.FileType == jsonLines && c.everything():
-		if err := t.addKeyColumns(); err != nil {
-			return err
-		}
-	case c.FileType == jsonLines || c.FileType == workbook || !s.config.infersQuote() || t.hasLineEnds:
-	case t.joining != "":
-		return unclear("the quote of "+t.joining, &infer.Unclear{Why: joinedRows, Hint: joinedRowsHint})
-	default:
-		t.found.HasOneLineRows = true
+	if c.FileType == jsonLines && c.everything() {
+		return t, t.addKeyColumns()
 	}
-	if len(t.columns) == 0 {
-		return filesource.Fatal(plugins.ReasonSchema, "describe columns", "list the columns in column", fmt.Errorf("%w, and the job lists no columns", plugins.ErrNoRows))
-	}
-	t.findings = append(t.findings, t.union.Findings()...)
-	return t.decide()
+	return t, nil
 }
 
 // addColumn adds a column of text. If the job has no type for it, decide gives it one.

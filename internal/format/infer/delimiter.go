@@ -22,6 +22,8 @@ type Line struct {
 	// isMarked says that fields still have quotes around them, or that a space follows each delimiter.
 	isMarked         bool
 	endsFieldWithTab bool
+	// spaced counts the fields after a delimiter that begin with a space, and tight those that begin with something else.
+	spaced, tight int
 }
 
 // Lines cuts the beginning of a text into at most HeadRows rows. It leaves comments out.
@@ -58,6 +60,13 @@ func linesAndComments(head []byte, format textfile.Format) (lines, comments []Li
 		line := LineOf(row.Fields, end)
 		line.isMarked = isMarked(row.Fields, format.Quote)
 		line.endsFieldWithTab = slices.ContainsFunc(row.Fields, func(field []byte) bool { return bytes.HasSuffix(field, []byte("\t")) })
+		for _, field := range row.Fields[min(1, len(row.Fields)):] {
+			if bytes.HasPrefix(field, []byte(" ")) {
+				line.spaced++
+			} else if len(field) > 0 {
+				line.tight++
+			}
+		}
 		lines = append(lines, line)
 	}
 	return lines, comments
@@ -169,4 +178,35 @@ func commasAreInValues(text []byte) bool {
 		}
 	}
 	return true
+}
+
+// Spacing says how often a space follows the delimiter. Empty fields do not count.
+type Spacing int
+
+// The degrees of Spacing.
+const (
+	NeverSpaced Spacing = iota
+	SeldomSpaced
+	// MostlySpaced says that at least half of the rows have such a space.
+	MostlySpaced
+	AlwaysSpaced
+)
+
+// SpacingOf looks at the first rows of a text.
+func SpacingOf(head []byte, format textfile.Format) Spacing {
+	var rows, spacedRows, tightFields int
+	for _, line := range Lines(head, format) {
+		rows += min(1, line.spaced+line.tight)
+		spacedRows += min(1, line.spaced)
+		tightFields += line.tight
+	}
+	switch {
+	case spacedRows == 0:
+		return NeverSpaced
+	case tightFields == 0:
+		return AlwaysSpaced
+	case 2*spacedRows >= rows:
+		return MostlySpaced
+	}
+	return SeldomSpaced
 }

@@ -198,3 +198,45 @@ func (t *Types) fitsInto(r *Result, place int, old plugins.Column) bool {
 	}
 	return old.Kind == plugins.KindString && now.Kind == plugins.KindInt64 && !c.numbers[at].isGrouped
 }
+
+// Departure precedes Follow. It returns the part of the notation that the values prove against the earlier files.
+func (t *Types) Departure(earlier Notation, form Form) (n Notation) {
+	good, _ := t.withoutBadValues()
+	shown := good.shown(form)
+	departs := func(given, before, now string) bool {
+		return given == "" && now != mixed && together(before, now) == mixed
+	}
+	if departs(t.given.DateOrder, earlier.DateOrder, shown.DateOrder) {
+		n.DateOrder = shown.DateOrder
+	}
+	if departs(t.given.DecimalSeparator, earlier.DecimalSeparator, shown.DecimalSeparator) {
+		n.DecimalSeparator = shown.DecimalSeparator
+	}
+	return n
+}
+
+// CheckBeside refuses the values of one file if only the Departure of its neighbours would give them their meaning.
+func (t *Types) CheckBeside(departure, earlier Notation, form Form) error {
+	good, _ := t.withoutBadValues()
+	shown := good.shown(form)
+	refuse := func(what, key, value string) error {
+		why := fmt.Sprintf("its %s have two meanings, and another file of this run has the %s %q, unlike earlier files of this job", what, key, value)
+		return NewUnclear(why, "read it by itself, or add %s if that is right for it too", remedy.Reader(key, value))
+	}
+	if departure.DateOrder != "" && shown.DateOrder == "" && slices.ContainsFunc(good.columns, hasDatesInBothOrders) {
+		return refuse("dates", "dateOrder", departure.DateOrder)
+	}
+	if decimal := departure.DecimalSeparator; decimal != "" && shown.DecimalSeparator == "" {
+		if good.needsSeparator(decimal, form) || good.needsSeparator(earlier.DecimalSeparator, form) {
+			return refuse("numbers", "decimalSeparator", decimal)
+		}
+	}
+	return t.CheckAgainst(earlier, form)
+}
+
+func hasDatesInBothOrders(c column) bool {
+	if c.hasSecondReading() {
+		c = c.second.column
+	}
+	return c.count > 0 && c.times.endsWithYear && !c.times.isOut[0] && !c.times.isOut[1]
+}

@@ -166,7 +166,12 @@ var (
 )
 
 // isIdentifier reports whether a value is like the number of an order or an account, or like a hexadecimal address.
+// A list of such values counts too.
 func isIdentifier(value string) bool {
+	if strings.ContainsAny(value, ",;|") && strings.ContainsFunc(value, unicode.IsLetter) {
+		items := strings.FieldsFunc(value, func(r rune) bool { return r == ',' || r == ';' || r == '|' })
+		return !slices.ContainsFunc(items, func(item string) bool { return !isIdentifier(strings.TrimSpace(item)) })
+	}
 	hasUnit := strings.Contains(value, " ") && strings.ContainsFunc(value, unicode.IsLower)
 	return strings.ContainsAny(value, "0123456789") && !hasUnit && identifierPattern().MatchString(value) && !datePattern().MatchString(value)
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
@@ -34,6 +35,43 @@ func (files *sortedFiles) doubtful() []ledger.File {
 }
 
 func (files *sortedFiles) endDoubts() { files.changed, files.moved, files.resembling = nil, nil, nil }
+
+// takeRepacked lets a.csv.gz count as a changed file if a.csv was loaded with another content, and the other way round.
+func (c *fileChoice) takeRepacked(ctx context.Context, f ledger.File) (bool, error) {
+	own, err := c.list.RecordOf(ctx, f.Path)
+	if err != nil || own.Path != "" && !own.IsCopy { // an earlier run was to load the file again
+		return false, err
+	}
+	other := filesource.PlainName(f.Path)
+	if other == f.Path {
+		other += ".gz"
+	}
+	r, err := c.list.LoadedRecordOf(ctx, other)
+	if r.Path == "" || err != nil {
+		return false, err
+	}
+	for _, changed := range c.changed {
+		if changed.Path == other && c.inbox.contents[changed].Equals(c.inbox.contents[f]) { // the answer about that file holds for both
+			c.skipped = append(c.skipped, job.NamedFile{Path: f.Path, Twin: other})
+			return true, nil
+		}
+	}
+	_, isGone, err := c.isSameFile(ctx, r.File, f)
+	if err != nil {
+		return false, err
+	}
+	if !isGone {
+		beginning, err := c.inbox.read(ctx, f, r.Bytes)
+		if r.Digest == "" || beginning.Digest != r.Digest || err != nil {
+			return false, err
+		}
+	}
+	// The list gets the old content under the new path, with a time that the file does not have.
+	moved := r
+	moved.Path, moved.Origin, moved.ModTime = f.Path, cmp.Or(r.Origin, r.Path), min(r.ModTime, f.ModTime-1)
+	c.changed = append(c.changed, f)
+	return true, cmp.Or(c.moveArrivalFrom(ctx, r.PathKey(), f), c.list.Add(ctx, moved.File), c.list.Retire(ctx, r), c.list.SetRecord(ctx, moved))
+}
 
 // skipDoubts lets the doubtful files count as loaded, if the setting loadedFiles says so.
 func (c *fileChoice) skipDoubts(ctx context.Context) error {

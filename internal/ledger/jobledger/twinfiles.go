@@ -70,7 +70,9 @@ func (c *fileChoice) skipTwins(ctx context.Context) error {
 			return err
 		}
 	}
-	return cmp.Or(c.takeOut(ctx, &c.moved, c.skipMoved), c.takeOut(ctx, &c.unknown, c.skipUnknown))
+	err := cmp.Or(c.takeOut(ctx, &c.moved, c.skipMoved), c.takeOut(ctx, &c.unknown, c.skipUnknown), c.takeOut(ctx, &c.unknown, c.takeRepacked))
+	slices.SortFunc(c.changed, func(a, b ledger.File) int { return cmp.Compare(a.Path, b.Path) }) // each run asks the same question
+	return err
 }
 
 // takeOut removes the files from a list for which take returns true.
@@ -184,6 +186,9 @@ func (c *fileChoice) findTwin(ctx context.Context, f ledger.File) (best twinFile
 func (c *fileChoice) isSameFile(ctx context.Context, loaded, f ledger.File) (isSame, isGone bool, err error) {
 	haveSameDates, keepsDates := compareDates(loaded.Path, f.Path)
 	isRenamed := loaded.Size == f.Size && loaded.ModTime == f.ModTime // its new name may have the date of the renaming too
+	if filesource.PlainName(f.Path) != f.Path || filesource.PlainName(loaded.Path) != loaded.Path {
+		isRenamed = isRenamed || path.Ext(f.Path) != path.Ext(loaded.Path) && keepsTime(loaded, f)
+	}
 	if !haveSameDates && !(keepsDates && isRenamed) {
 		return false, false, nil
 	}
@@ -195,6 +200,11 @@ func (c *fileChoice) isSameFile(ctx context.Context, loaded, f ledger.File) (isS
 		}
 	}
 	return isGone || haveSameName(loaded.Path, f.Path), isGone, nil
+}
+
+// keepsTime reports whether a file has the time of a loaded one. Some programs that compress cut off the fraction of the second.
+func keepsTime(loaded, f ledger.File) bool {
+	return f.ModTime == loaded.ModTime || f.ModTime == loaded.ModTime-loaded.ModTime%1000
 }
 
 // haveSameName is true for a.csv, a.csv.gz and a.zip in one folder.
