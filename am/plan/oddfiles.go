@@ -3,6 +3,7 @@ package plan
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
@@ -64,7 +65,8 @@ func (s *badFileSearch) gather(ctx context.Context, g *fileGroup, paths []string
 		return err
 	case len(paths) == 1 || len(g.odd) >= mostBadFilesInARow:
 		for _, path := range paths {
-			g.odd = append(g.odd, BadFileOf(path, err.Error(), plugins.ReasonOf(err), oddFileHint))
+			cause := strings.TrimPrefix(path, "file://") + " differs from the other new files: " + err.Error()
+			g.odd = append(g.odd, BadFileOf(path, cause, plugins.ReasonOf(err), oddFileHint))
 		}
 	default:
 		if err := s.gather(ctx, g, paths[:len(paths)/2]); err != nil {

@@ -11,7 +11,7 @@ import (
 func TestNeighbourGivesNoNotationToAnAmbiguousFile(t *testing.T) {
 	for _, c := range []struct{ first, other, ambiguous, setting, want string }{
 		{"13/03/2024", "03/14/2024", "01/04/2024", "dateOrder=DMY", "2024-04-01"},
-		{"1.234,50", "2.55", "1.200", "decimalSeparator=,", "1200"},
+		{"1.234,50", "2.55", "1.200", "thousandsSeparator=.", "1200"},
 	} {
 		n := newNights(t)
 		n.put("in/a.csv", "id;v\n1;"+c.first+"\n")
@@ -34,7 +34,7 @@ func TestOddFileHoldsBackNoOthers(t *testing.T) {
 			n.put("in/b.csv", odd)
 			n.put("in/c.csv", "id,v\n3,Köln\n")
 			n.put("in/d.csv", "id,v\n4,Köln\n")
-			n.loadsInbox(1, "repeat the command")
+			n.loadsInbox(1, "b.csv differs from the other new files")
 			n.Expect(allIDs, "1", "3", "4")
 			n.loadsInbox(0, "1 new")
 			n.Expect("SELECT v || count(*) FROM t GROUP BY v", "Köln4")
@@ -162,7 +162,7 @@ func TestHeadersAreMatchedInSnakeCase(t *testing.T) {
 	n.Expect("SELECT concat_ws(' ', order_id, unit_price, note) FROM t ORDER BY 1", "1 4", "2 5", "3 x")
 }
 
-// The file has the columns id and t. The time of its second row has nanoseconds.
+// The file has the columns id and t. The time of its first row has nanoseconds.
 func TestHintsForNanosecondsWork(t *testing.T) {
 	n := newNights(t)
 	file := n.put("n.parquet", string(dbrig.Must(os.ReadFile("testdata/nanos.parquet"))(t)))
@@ -171,5 +171,5 @@ func TestHintsForNanosecondsWork(t *testing.T) {
 		t.Errorf("no type of the target helps: %s", shown)
 	}
 	n.copies(file, 0, "", `--reader=column=[{"name":"id"},{"name":"t","type":"string"}]`)
-	n.Expect("SELECT t || '' FROM t WHERE id = 2", "2023-11-14 22:13:20.123456789")
+	n.Expect("SELECT t || '' FROM t WHERE id = 1", "2023-11-14 22:13:20.123456789")
 }
