@@ -77,9 +77,12 @@ type Job struct {
 	secrets map[string]string
 	table   string // see WithTable
 
-	mayBeCut                            bool // see LoadOptions
-	usesClock                           bool
-	usesPreviousStart, hasPreviousStart bool
+	// file and options are the arguments of Load. They are empty in a detached process.
+	file    string
+	options LoadOptions
+
+	mayBeCut                     bool // see LoadOptions
+	usesClock, usesPreviousStart bool
 	// clockDates is job.Start.ClockDates.
 	clockDates []string
 }
@@ -103,10 +106,9 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 	}
 	how := jobfile.Options{Params: o.Params, Registry: c.registry, Site: c.config.Site, Strict: o.Strict, Poll: o.Poll, MayPoll: o.MayPoll,
 		Getenv: c.config.Getenv, Dialect: o.Dialect, IsScheduled: o.isScheduled, CheckTimes: scheduler.CheckTimes}
-	j := &Job{secrets: maps.Clone(o.Secrets), mayBeCut: o.MayBeCut}
+	j := &Job{secrets: maps.Clone(o.Secrets), file: file, options: o, mayBeCut: o.MayBeCut}
 	how.UsesClock = &j.usesClock
 	how.PreviousStart, how.UsesPreviousStart = o.PreviousStart, &j.usesPreviousStart
-	j.hasPreviousStart = !o.PreviousStart.IsZero()
 	how.ClockDates = &j.clockDates
 	how.Now = o.PlannedTime
 	if !o.Now.IsZero() {

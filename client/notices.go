@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -97,6 +98,52 @@ func teamFileOf(file string) string {
 	}
 	_, name, _ := team.FolderOf(path) // the name is empty without a team
 	return name
+}
+
+// takeOverNotices moves what the receivers know of a renamed job of a team to its present file. So they learn of its recovery.
+func (c *Client) takeOverNotices(ctx context.Context, j *Job, at place) {
+	spec := j.spec
+	if j.file == "" || spec.TeamFile == "" || spec.Route != "" || len(c.config.Site.Notices)+len(spec.Notices) == 0 {
+		return
+	}
+	path, _ := filepath.Abs(j.file) // that has worked for TeamFile
+	folder, file, _ := team.FolderOf(path)
+	stored, err := folder.StoredJob(file)
+	if err != nil || len(stored.EarlierFiles) == 0 { // the server reports a damaged state
+		return
+	}
+	op := c.begin("")
+	defer op.end(new(error))
+	ctx, cancel := context.WithTimeout(ctx, noticeRootWait)
+	defer cancel()
+	err = op.withRoot(ctx, at, func(root checkpoint.Root) error { return moveNotices(ctx, root, spec, stored.EarlierFiles) })
+	if err != nil {
+		op.Log.Debug("the earlier notices cannot be read", "err", err)
+	}
+}
+
+// moveNotices gives a job the notices of the latest of its earlier files that has some, unless it has its own.
+func moveNotices(ctx context.Context, root checkpoint.Root, spec *job.Spec, earlierFiles []string) error {
+	own, ownName, err := root.Notices(ctx, spec.Name, spec.TeamFile)
+	if err != nil || len(own.Receivers) > 0 {
+		return err
+	}
+	for _, file := range slices.Backward(earlierFiles) {
+		told, name, err := root.Notices(ctx, spec.Name, file)
+		if err != nil {
+			return err
+		}
+		if len(told.Receivers) == 0 {
+			continue
+		}
+		emptied := checkpoint.Notices{Route: told.Route}
+		told.Route = own.Route
+		if err := root.PutNotices(ctx, ownName, told); err != nil {
+			return err
+		}
+		return root.PutNotices(ctx, name, emptied)
+	}
+	return nil
 }
 
 // noticeRootWait limits the wait for the folder that remembers the notices of a job.

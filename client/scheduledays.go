@@ -70,7 +70,7 @@ type EarlierAppend struct {
 // FindEarlierAppend asks the ledgers whether a run with another id has appended the rows that a job file selects for the date
 // o.Now. It returns nil if there is none, or if the target has been emptied since. A start with that logical date gets
 // the same answer.
-func (c *Client) FindEarlierAppend(ctx context.Context, file string, o LoadOptions, runID string, on Backend) (_ *EarlierAppend, err error) {
+func (c *Client) FindEarlierAppend(ctx context.Context, file string, o LoadOptions, runID string, on Backend) (*EarlierAppend, error) {
 	j, err := c.Load(file, o)
 	if err != nil {
 		return nil, err
@@ -79,13 +79,29 @@ func (c *Client) FindEarlierAppend(ctx context.Context, file string, o LoadOptio
 	if !c.mayAppend(j.spec) {
 		return nil, nil
 	}
+	runs, err := askLedgers(ctx, c, j, runID, on, func(ctx context.Context, target *jobledger.Target) (string, error) {
+		v, err := target.DecideNow(ctx, target.RequestForDate())
+		if v.Action == ledger.Refuse {
+			return v.Other.Run, err
+		}
+		return "", err
+	})
+	if err != nil || cmp.Or(runs...) == "" {
+		return nil, err
+	}
+	return &EarlierAppend{RunID: job.WithoutTableRuns(cmp.Or(runs...)), HasAllTables: !slices.Contains(runs, "")}, nil
+}
+
+// askLedgers returns an answer for each table of a job that has not been started. It is zero for a table without a ledger.
+func askLedgers[T any](ctx context.Context, c *Client, j *Job, runID string, on Backend,
+	ask func(context.Context, *jobledger.Target) (T, error)) (_ []T, err error) {
 	op := c.begin("")
 	defer op.end(&err)
 	l, err := op.tablesOfCall(ctx, positionCall{job: j, ofTables: j.spec.HasTables()})
 	if err != nil {
 		return nil, err
 	}
-	runs := make([]string, len(l.tables))
+	answers := make([]T, len(l.tables))
 	err = op.withRoot(ctx, c.placeOf(on, j.spec.Setting), func(root checkpoint.Root) error {
 		l.whole.id = job.ID(runID)
 		l.whole.folder = root.Run(l.whole.id)
@@ -93,11 +109,8 @@ func (c *Client) FindEarlierAppend(ctx context.Context, file string, o LoadOptio
 			if t.specErr != nil {
 				return nil
 			}
-			err := t.withLedger(ctx, nil, func(ctx context.Context, target *jobledger.Target) error {
-				v, err := target.DecideNow(ctx, target.RequestForDate())
-				if v.Action == ledger.Refuse {
-					runs[i] = v.Other.Run
-				}
+			err := t.withLedger(ctx, nil, func(ctx context.Context, target *jobledger.Target) (err error) {
+				answers[i], err = ask(ctx, target)
 				return err
 			})
 			if errcode.RetryOf(err) == job.RetryCannotHelp { // the run fails only this table, so the others must be checked
@@ -106,10 +119,7 @@ func (c *Client) FindEarlierAppend(ctx context.Context, file string, o LoadOptio
 			return err
 		})
 	})
-	if err != nil || cmp.Or(runs...) == "" {
-		return nil, err
-	}
-	return &EarlierAppend{RunID: job.WithoutTableRuns(cmp.Or(runs...)), HasAllTables: !slices.Contains(runs, "")}, nil
+	return answers, err
 }
 
 // plannedAppend has the settings that decide which rows a run reads, and where it writes them.

@@ -69,12 +69,19 @@ type StartOptions struct {
 // killed, and returns a run that has succeeded without moving anything. It refuses another job, unless the run was only
 // refused. It refuses an active local run, but with Detach it attaches to that, too.
 func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, err error) {
-	if j.usesPreviousStart && !j.hasPreviousStart {
+	if j.usesPreviousStart && j.options.PreviousStart.IsZero() {
 		return nil, publicError(usageError("start job "+j.Name,
 			"start it from its page, or name a range that no other run loads: -p 'previousStart=2026-03-01 02:00' -p 'now=2026-03-02 02:00'",
 			"it has ${previousStart}, which only the server of a team knows"), nil)
 	}
 	at := c.placeOf(cmp.Or(o.Backend, Local), j.spec.Setting)
+	c.takeOverNotices(ctx, j, at)
+	if err := c.refuseLoadedWindow(ctx, j, o); err != nil {
+		op := c.begin("")
+		defer op.end(new(error))
+		op.notifyNotStarted(ctx, j.spec, at, err)
+		return nil, publicError(err, nil)
+	}
 	if o.Detach {
 		return c.detach(ctx, detachedRequest{Spec: j.spec, Diagnostics: convertDiagnostics[wholeDiagnostic](j.Diagnostics),
 			Secrets: j.secrets, Table: j.table, MayBeCut: j.mayBeCut, ClockDates: j.clockDates, Start: o, Find: at.findOptions()})

@@ -190,7 +190,7 @@ func importText(r *dataxweb.Report) string {
 	}
 	if active > 0 {
 		fmt.Fprintf(&b, "next         DataX-Web still starts or runs %s. Stop them there, and import again before you continue the\n"+
-			"             schedules. Otherwise both tools load the same rows\n", phrase.Plural(active, "job"))
+			"             schedules. Until then, the server refuses each of them that could double rows\n", phrase.Plural(active, "job"))
 	} else {
 		b.WriteString("next         continue the paused schedules on the first page of weft ui --listen\n")
 	}

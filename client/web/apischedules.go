@@ -218,8 +218,7 @@ func (c *call) apiContinueSchedule(in *apiFile) (*apiSchedule, error) {
 
 func (c *call) apiSetPause(file, by string) (*apiSchedule, error) {
 	return c.apiCommand(file, func(m *scheduler.Machine, now time.Time) error {
-		m.Pause(now, file, by)
-		return nil
+		return c.pauseIn(m, now, file, by)
 	})
 }
 
@@ -232,6 +231,9 @@ func (c *call) apiCancelWaiting(in *apiFile) (*apiSchedule, error) {
 
 func (c *call) apiRunLatest(in *apiFile) (*apiSchedule, error) {
 	return c.apiCommand(in.File, func(m *scheduler.Machine, now time.Time) error {
+		if err := c.refuseIfRunsElsewhere(m.Job(in.File)); err != nil {
+			return err
+		}
 		if m.Job(in.File).IgnoresDate {
 			return c.refusal(http.StatusConflict, "api.hasNoDate", "api.hasNoDateHint")
 		}
@@ -268,6 +270,9 @@ func (c *call) apiBackFill(in *apiBackFillInput) (out apiBackFilled, err error) 
 		return out, err
 	}
 	out.Schedule, err = c.apiCommand(in.File, func(m *scheduler.Machine, now time.Time) (err error) {
+		if err := c.refuseIfRunsElsewhere(m.Job(in.File)); err != nil {
+			return err
+		}
 		if out.Added, err = m.BackFill(now, in.File, days); err != nil {
 			return c.refusal(http.StatusBadRequest, "backfill.refused", "", err.Error())
 		}

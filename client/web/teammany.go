@@ -69,6 +69,32 @@ func (c *call) chosenJobs(now time.Time) (chosen []*homeJob, gone []string, _ er
 	return chosen, gone, nil
 }
 
+// parentsFirst puts each job after those for which it waits. A back-fill of a child starts at once if its parent has no run yet.
+func parentsFirst(jobs []*homeJob) (ordered []*homeJob) {
+	left := make(map[string]*homeJob, len(jobs))
+	for _, j := range jobs {
+		left[j.File] = j
+	}
+	var add func(file string)
+	add = func(file string) {
+		j := left[file]
+		if j == nil {
+			return
+		}
+		delete(left, file)
+		if j.Schedule != nil {
+			for _, parent := range j.Schedule.After {
+				add(parent)
+			}
+		}
+		ordered = append(ordered, j)
+	}
+	for _, j := range jobs {
+		add(j.File)
+	}
+	return ordered
+}
+
 // forEachChosen calls act for each chosen job, and answers with what has happened to each. An error stops only its own job.
 func (c *call) forEachChosen(act func(*homeJob) (jobAnswer, error)) error {
 	jobs, gone, err := c.chosenJobs(time.Now())
@@ -83,7 +109,7 @@ func (c *call) forEachChosen(act func(*homeJob) (jobAnswer, error)) error {
 		answers = append(answers, jobAnswer{file, c.text("nights.noFile"), "fail"})
 	}
 	changed := 0
-	for _, j := range jobs {
+	for _, j := range parentsFirst(jobs) {
 		var answer jobAnswer
 		err := c.record(audit.Request, j.File)
 		if err == nil {
@@ -119,8 +145,7 @@ func (c *call) setPauses(by, done, unchanged string) error {
 			return c.leftAlone(unchanged), nil
 		}
 		return c.done(done), c.team.dispatcher.Change(func(m *scheduler.Machine, now time.Time) error {
-			m.Pause(now, j.File, by)
-			return nil
+			return c.pauseIn(m, now, j.File, by)
 		})
 	})
 }
@@ -140,6 +165,9 @@ func (c *call) backFillJobs() error {
 		}
 		added := 0
 		err := c.team.dispatcher.Change(func(m *scheduler.Machine, now time.Time) (err error) {
+			if err := c.refuseIfRunsElsewhere(m.Job(j.File)); err != nil {
+				return err
+			}
 			added, err = m.BackFill(now, j.File, days)
 			if err != nil {
 				return c.refusal(http.StatusBadRequest, "backfill.refused", "", err.Error())

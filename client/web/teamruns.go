@@ -24,10 +24,21 @@ func (c *call) start(file string, j *client.Job, o client.StartOptions) (*client
 	if c.team == nil {
 		return c.client.Start(c.ctx, j, o)
 	}
+	if err := c.refuseIfRunsElsewhere(c.team.dispatcher.Job(filepath.Clean(file))); err != nil {
+		return nil, err
+	}
 	if c.belongsToSchedule(file, j) {
 		return nil, c.refusal(http.StatusConflict, "planned.ownsDays", "planned.ownsDaysHint")
 	}
 	return c.launchWatched(file, job.ID(o.RunID), j.Spec(), func(ctx context.Context) (*client.Run, error) { return c.client.Start(ctx, j, o) })
+}
+
+// refuseIfRunsElsewhere refuses to start, continue or back-fill a job that another tool still runs.
+func (c *call) refuseIfRunsElsewhere(j *scheduler.Job) error {
+	if tool := j.StillRunsIn(); tool != "" {
+		return c.refusal(http.StatusConflict, "planned.runsElsewhere", "planned.runsElsewhereHint", tool)
+	}
+	return nil
 }
 
 // belongsToSchedule reports whether a run with an id of its own would load a day that the server's schedule loads too.

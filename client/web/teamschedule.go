@@ -133,9 +133,17 @@ func (c *call) setPause(by string) error {
 		if m.Job(file).Schedule == nil {
 			return c.refusal(http.StatusBadRequest, "planned.none", "")
 		}
-		m.Pause(now, file, by)
-		return nil
+		return c.pauseIn(m, now, file, by)
 	})
+}
+
+// pauseIn pauses a schedule, or continues it if by is empty.
+func (c *call) pauseIn(m *scheduler.Machine, now time.Time, file, by string) error {
+	if err := c.refuseIfRunsElsewhere(m.Job(file)); err != nil && by == "" {
+		return err
+	}
+	m.Pause(now, file, by)
+	return nil
 }
 
 func (c *call) cancelWaiting() error {
@@ -148,6 +156,9 @@ func (c *call) cancelWaiting() error {
 // runLatest is the button Run now of a job whose days belong to its schedule.
 func (c *call) runLatest() error {
 	return c.commandScheduler(func(m *scheduler.Machine, now time.Time, file string) error {
+		if err := c.refuseIfRunsElsewhere(m.Job(file)); err != nil {
+			return err
+		}
 		if !m.RunLatest(now, file, c.user.Name) {
 			return c.refusal(http.StatusConflict, "planned.isLoaded", "planned.isLoadedHint")
 		}
@@ -167,6 +178,9 @@ func (c *call) backFill() error {
 		return err
 	}
 	return c.commandScheduler(func(m *scheduler.Machine, now time.Time, file string) error {
+		if err := c.refuseIfRunsElsewhere(m.Job(file)); err != nil {
+			return err
+		}
 		added, err := m.BackFill(now, file, days)
 		if err != nil {
 			return c.refusal(http.StatusBadRequest, "backfill.refused", "", err.Error())

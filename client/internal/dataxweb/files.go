@@ -30,10 +30,13 @@ type state struct {
 type importedJob struct {
 	File    string `json:"file"`
 	IsDraft bool   `json:"draft,omitempty"`
-	// Digest is that of the text that an import has written; empty if none has. Shape is that of the same text without Position.
+	// Digest is that of the text that an import has written; empty if none has. Shape is that of the same text without
+	// Position and stillRunsIn.
 	Digest   string `json:"digest,omitempty"`
 	Shape    string `json:"shape,omitempty"`
 	Position string `json:"position,omitempty"`
+	// IsMarked says that the text has stillRunsIn.
+	IsMarked bool `json:"marked,omitempty"`
 	// WasStarted says that the job's own times were turned on in DataX-Web. People turn them off before the last import.
 	WasStarted bool `json:"started,omitempty"`
 }
@@ -60,7 +63,7 @@ func (im *importer) write(ctx context.Context, file, text string) error {
 func (im *importer) store(ctx context.Context, t *translation, text string) (file string, _ Outcome, _ error) {
 	known := im.state.Jobs[t.key()]
 	now := importedJob{File: t.file, IsDraft: len(t.blockers) > 0, Digest: team.NameFor(text), Position: t.position.value,
-		Shape: team.NameFor(withPosition(text, t.position.path, "")), WasStarted: known.WasStarted}
+		Shape: t.shape, WasStarted: known.WasStarted, IsMarked: t.schedule.StillRunsIn != ""}
 	wanted := t.file
 	if now.IsDraft {
 		wanted += draftSuffix
@@ -104,9 +107,12 @@ func (t *translation) noteRemoved(known importedJob) {
 	if known.Position != t.position.value {
 		t.advise("DataX-Web has gone on from %s to %s. If you have renamed its file, write that value there", known.Position, t.position.value)
 	}
+	if known.IsMarked && !t.isActive {
+		t.advise(`DataX-Web no longer runs it. If you have renamed its file, remove "stillRunsIn" there`)
+	}
 }
 
-// keep changes only the position in a file that a person has edited, because an old position would load rows twice.
+// keep changes only the position and stillRunsIn in a file that a person has edited, because an old position would load rows twice.
 func (im *importer) keep(ctx context.Context, t *translation, file, old, text string, now importedJob) error {
 	known := im.state.Jobs[t.key()]
 	if file == t.file && known.Shape == now.Shape && (known.IsDraft || !now.IsDraft) { // the person has seen these reasons
@@ -116,16 +122,22 @@ func (im *importer) keep(ctx context.Context, t *translation, file, old, text st
 		t.block("you have edited its draft: rename it to %s", t.file)
 	}
 	has, moved := client.NewJobText(old).Text(t.position.path), withPosition(old, t.position.path, t.position.value)
+	edited := old
 	switch {
 	case t.position.value == known.Position || t.position.value == has:
 		known.Position = t.position.value
 	case has != known.Position || moved == old:
 		t.block("DataX-Web has come to %s, but weft cannot write that into the edited file. Without it, rows are loaded twice", t.position.value)
 	default:
-		if err := im.write(ctx, file, moved); err != nil {
+		edited, known.Position = moved, t.position.value
+	}
+	if now.IsMarked || known.Position == t.position.value { // the mark stays as long as the position is old
+		edited, known.IsMarked = t.withMark(edited), now.IsMarked
+	}
+	if edited != old {
+		if err := im.write(ctx, file, edited); err != nil {
 			return err
 		}
-		known.Position = t.position.value
 	}
 	im.state.Jobs[t.key()] = known
 	if known.Shape == now.Shape {
@@ -134,6 +146,24 @@ func (im *importer) keep(ctx context.Context, t *translation, file, old, text st
 	newer := t.file + ".new"
 	t.advise("the file differs from the job that DataX-Web has now. weft has kept it, and has written that job to %s", newer)
 	return errors.Join(writeSecrets(ctx, t.secrets), im.write(ctx, newer, text))
+}
+
+// withMark returns an edited job file with the stillRunsIn that the job has now.
+func (t *translation) withMark(text string) string {
+	path, edited := client.JobPath{"schedule", "stillRunsIn"}, client.NewJobText(text)
+	var err error
+	switch tool := t.schedule.StillRunsIn; {
+	case edited.Get(path[:1]) == nil || edited.Text(path) == tool:
+	case tool == "":
+		err = edited.Remove(path)
+	default:
+		err = edited.Set(path, tool)
+	}
+	if err != nil {
+		t.block(`weft cannot change "stillRunsIn" in the edited file: %v`, err)
+		return text
+	}
+	return edited.String()
 }
 
 // withPosition returns a job file with another position. A text that has none, or that cannot be edited, stays as it is.

@@ -149,7 +149,8 @@ func (im *importer) importJob(ctx context.Context, t *translation) (err error) {
 	known.File, known.WasStarted = t.file, im.wasStarted(t)
 	im.state.Jobs[t.key()] = known
 	im.translate(t)
-	job := Job{ID: t.id, Title: t.row["job_desc"], Outcome: Skipped, IsActive: t.isActive()}
+	t.findActivity()
+	job := Job{ID: t.id, Title: t.row["job_desc"], Outcome: Skipped, IsActive: t.isActive}
 	if t.root == nil {
 		_, t.hasFile, err = readIfExists(im.path(t.file)) // a person may have written it
 	} else {
@@ -162,12 +163,22 @@ func (im *importer) importJob(ctx context.Context, t *translation) (err error) {
 		if err := im.check(t, text); err != nil {
 			return err
 		}
-		job.File, job.Outcome, err = im.store(ctx, t, text)
+		t.shape = team.NameFor(withPosition(text, t.position.path, ""))
+		if t.isActive && im.mayDoubleRows(t, text) {
+			t.schedule.StillRunsIn = "DataX-Web"
+		}
+		job.File, job.Outcome, err = im.store(ctx, t, t.text())
 		t.hasFile = job.File == t.file
 	}
 	job.NeedsPerson, job.Advice = append([]string{}, t.blockers...), append([]string{}, t.advice...)
 	im.report.Jobs = append(im.report.Jobs, job)
 	return err
+}
+
+// mayDoubleRows reports whether a job has an increment or appends. That is unknown for a job with mistakes, so it counts too.
+func (im *importer) mayDoubleRows(t *translation, text string) bool {
+	s := im.Client.Summarize(t.file, []byte(text))
+	return t.position.path != nil || s == nil || s.MayAppend || s.NeedsParams || s.Mistakes > 0
 }
 
 // check loads the job, and plans its schedule, as the server will.

@@ -33,6 +33,11 @@ type translation struct {
 	// isZoned says that the job writes a time as text, which must be in the zone of DataX-Web.
 	isZoned bool
 
+	// isActive says that DataX-Web starts the job by its times or after a parent, or is running it.
+	isActive bool
+	// shape is importedJob.Shape.
+	shape string
+
 	parents []*translation
 	// blockers keep the job from getting a job file. advice does not.
 	blockers, advice []string
@@ -47,6 +52,7 @@ type fileSchedule struct {
 	After       []string          `json:"after,omitempty"`
 	Params      map[string]string `json:"params,omitempty"`
 	LoadedUntil string            `json:"loadedUntil,omitempty"`
+	StillRunsIn string            `json:"stillRunsIn,omitempty"`
 	Paused      bool              `json:"paused"`
 }
 
@@ -68,9 +74,11 @@ func appendOnce(list []string, text string) []string {
 	return append(list, text)
 }
 
-// isActive reports whether DataX-Web starts the job by its times, or is running it.
-func (t *translation) isActive() bool {
-	return t.row.number("trigger_status") == 1 || t.history["active_run"] != "" && t.history["active_run"] == t.history["last_run"]
+// findActivity sets isActive. The parents must have theirs.
+func (t *translation) findActivity() {
+	isRunning := t.history["active_run"] != "" && t.history["active_run"] == t.history["last_run"]
+	hasActiveParent := slices.ContainsFunc(t.parents, func(parent *translation) bool { return parent.isActive })
+	t.isActive = t.row.number("trigger_status") == 1 || isRunning || hasActiveParent
 }
 
 // translate builds the text of the job, except for its schedule.

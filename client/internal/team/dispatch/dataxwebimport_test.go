@@ -5,6 +5,7 @@ package dispatch
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -45,7 +46,7 @@ func TestSecondImportKeepsEdits(t *testing.T) {
 	if _, err := os.Stat(w.folder); err == nil {
 		t.Fatal("the wrong key has written the folder")
 	}
-	w.Says(0, "still starts or runs 7 jobs", w.command(aesKey)...)
+	w.Says(0, "still starts or runs 8 jobs", w.command(aesKey)...)
 	w.wantIn("shop/orders-1.json", `"connection": "the-shop"`, `"at": "0 2 * * *"`, `"paused": true`, "2026-03-23T02:00:01+08:00")
 	if text := w.read("shop/orders-1.json"); strings.Contains(text, "password") || strings.Contains(text, "1048576") {
 		t.Errorf("the job has a password or the limit of the wizard:\n%s", text)
@@ -104,4 +105,29 @@ func TestImportTakesOtherSecretsOutOfTheJob(t *testing.T) {
 	if len(files) != 2 {
 		t.Errorf("the secret files are %v", files)
 	}
+}
+
+func TestImportMarksActiveJobsThatCouldDoubleRows(t *testing.T) {
+	w := newDataXWeb(t)
+	w.add(1, wizardJob{preSQL: "truncate table @table"}, columns{"child_jobid": "2"})
+	w.add(2, wizardJob{}, columns{"trigger_status": 0, "child_jobid": "3"})
+	w.add(3, wizardJob{}, columns{"trigger_status": 0})
+	w.add(4, wizardJob{}, columns{"trigger_status": 0})
+	w.add(5, wizardJob{where: idRange}, byID(7))
+	w.add(6, wizardJob{where: idRange}, byID(7))
+	wantMarked := func(want ...int) {
+		t.Helper()
+		for id, j := range w.importAll() {
+			if text := w.read(j.File); strings.Contains(text, `"stillRunsIn": "DataX-Web"`) != slices.Contains(want, id) || len(j.Advice) > 0 {
+				t.Errorf("job %d: %+v\n%s", id, j, text)
+			}
+		}
+	}
+	wantMarked(2, 3, 5, 6)
+	w.edit("shop/orders-5.json", `"channel": 3`, `"channel": 5`)
+	w.edit("shop/orders-6.json", `"startLocation": "7"`, `"startLocation": "1"`) // the import cannot move this position
+	w.db.Exec("UPDATE job_info SET trigger_status = 0, inc_start_id = '9'")
+	wantMarked(6)
+	w.db.Exec("UPDATE job_info SET trigger_status = 1 WHERE id = 5")
+	wantMarked(5, 6)
 }

@@ -201,7 +201,7 @@ func TestImportedJobsRunEachHour(t *testing.T) {
 	w := newWeek(t)
 	hourly := []int{3, 4, 5}
 	for _, id := range hourly {
-		row := columns{"job_cron": "0 0 * * * ?"}
+		row := columns{"job_cron": "0 0 * * * ?", "trigger_status": 0}
 		maps.Copy(row, kindOf(id).row)
 		w.add(id, kindOf(id).wizardJob, row)
 		w.data.Exec(fmt.Sprintf("CREATE TABLE t%d (id int, ts datetime)", id))

@@ -93,7 +93,7 @@ func readFileSchedule(root *os.Root, file string, before fileSchedule, now time.
 	read.isMentioned = err != nil && jobfile.MentionsSchedule(text)
 	if s.HasStarts() {
 		read.schedule = &scheduler.Schedule{At: s.At, Zone: s.Zone, After: s.After, Paused: s.Paused, Submit: s.Submit, InFile: true,
-			LoadedUntil: s.LoadedUntilTime()}
+			LoadedUntil: s.LoadedUntilTime(), StillRunsIn: s.StillRunsIn}
 	}
 	return read
 }
@@ -130,11 +130,12 @@ func (d *Dispatcher) takeFromFiles(stored map[string]*scheduler.Schedule, mustWa
 		}
 	}
 	d.inFiles.walk(d.o.Folder.Jobs, stored, time.Now())
+	stored, err := d.followMoves(stored)
 	changes, faults := d.inFiles.resolve(stored, time.Now())
-	if len(changes) == 0 {
-		return stored, faults, nil
+	if len(changes) == 0 || err != nil {
+		return stored, faults, err
 	}
-	err := d.o.Folder.ChangeSchedules(func(all map[string]*scheduler.Schedule) map[string]*scheduler.Schedule {
+	err = d.o.Folder.ChangeSchedules(func(all map[string]*scheduler.Schedule) map[string]*scheduler.Schedule {
 		changes, faults = d.inFiles.resolve(all, now())
 		return changes
 	})

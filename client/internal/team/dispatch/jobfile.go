@@ -45,7 +45,8 @@ func (d *Dispatcher) describe(file string, s *scheduler.Schedule) (_ scheduler.F
 	if err != nil {
 		return scheduler.Facts{}, false
 	}
-	return scheduler.Facts{IgnoresDate: !j.UsesClock(), HasWindow: j.UsesPreviousStart(), Connections: ConnectionsOf(j.Spec())}, true
+	return scheduler.Facts{IgnoresDate: !j.UsesClock(), HasWindow: j.UsesPreviousStart(), Digest: d.digestOf(file, s),
+		Connections: ConnectionsOf(j.Spec())}, true
 }
 
 // ConnectionsOf names the servers of a job for their limit. A database without a server counts by its file.

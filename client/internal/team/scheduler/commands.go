@@ -3,8 +3,12 @@ package scheduler
 import "time"
 
 // Pause keeps the planned runs of a job from starting. With an empty name it ends the pause, which then counts as an outage.
+// The pause of a job that another tool still runs does not end.
 func (m *Machine) Pause(now time.Time, file, by string) {
 	j := m.change(file)
+	if by == "" && j.StillRunsIn() != "" {
+		return
+	}
 	if by == "" && j.IsNew {
 		m.plan(j, now)
 		j.IsNew = false

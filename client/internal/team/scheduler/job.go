@@ -10,6 +10,8 @@ type Job struct {
 	File string `json:"file"`
 	// FirstFile is set if the job was renamed. No new job of that name may get its run ids.
 	FirstFile string `json:"first_file,omitempty"`
+	// EarlierFiles has all names that the job had before, the oldest first. Its notices may still be stored under one of them.
+	EarlierFiles []string `json:"earlier_files,omitempty"`
 	// RunName, if set, begins the ids of the planned runs, whatever the file and the schedule say. It must never change.
 	RunName string `json:"run_name,omitempty"`
 	// Schedule is nil if only people start the job.
@@ -38,6 +40,8 @@ type Facts struct {
 	IgnoresDate bool `json:"ignores_date,omitempty"`
 	// HasWindow says that the job has ${previousStart}. See window.go.
 	HasWindow bool `json:"has_window,omitempty"`
+	// Digest is the same for job files that read the same rows and write them to the same place.
+	Digest string `json:"digest,omitempty"`
 	// Connections name the servers of its source and its target, each once.
 	Connections []string `json:"connections,omitempty"`
 }
@@ -166,6 +170,14 @@ func (j *Job) count(state State) (n int) {
 		}
 	}
 	return n
+}
+
+// StillRunsIn returns Schedule.StillRunsIn; "" without a schedule.
+func (j *Job) StillRunsIn() string {
+	if j.Schedule == nil {
+		return ""
+	}
+	return j.Schedule.StillRunsIn
 }
 
 // holdsByPause reports whether the pause of the job keeps a waiting run from starting.

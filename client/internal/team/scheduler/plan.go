@@ -12,7 +12,7 @@ const maxWaiting = 400
 
 // SetFacts notes what the text of a job says now.
 func (m *Machine) SetFacts(file string, f Facts) {
-	if j := m.jobs[file]; j == nil || j.IgnoresDate != f.IgnoresDate || j.HasWindow != f.HasWindow ||
+	if j := m.jobs[file]; j == nil || j.IgnoresDate != f.IgnoresDate || j.HasWindow != f.HasWindow || j.Digest != f.Digest ||
 		!slices.Equal(j.Connections, f.Connections) {
 		m.change(file).Facts = f
 	}
@@ -59,13 +59,13 @@ func (m *Machine) SetSchedule(now time.Time, file string, s *Schedule) error {
 	j.Next = next
 	if old == nil {
 		j.First = next
-		j.IsNew = s.Paused
+		j.IsNew = s.Paused || s.StillRunsIn != ""
 	}
 	if !s.LoadedUntil.IsZero() && (old == nil || !old.LoadedUntil.Equal(s.LoadedUntil)) {
 		m.takeLoadedUntil(j, now)
 	}
 	switch wasPaused := old != nil && old.Paused; {
-	case s.Paused && !wasPaused && j.PausedBy == "":
+	case j.PausedBy == "" && (s.Paused && !wasPaused || s.StillRunsIn != ""):
 		m.Pause(now, file, ByJobFile)
 	case !s.Paused && j.PausedBy == ByJobFile:
 		m.Pause(now, file, "")

@@ -81,7 +81,7 @@ func (m *Machine) Rename(from, to string) {
 	delete(m.jobs, from)
 	delete(m.unstored, from)
 	j.RunName, j.FirstFile = j.runName(), cmp.Or(j.FirstFile, from)
-	j.File = to
+	j.File, j.EarlierFiles = to, append(slices.Clip(j.EarlierFiles), from)
 	m.jobs[to] = j
 	m.change(to)
 }

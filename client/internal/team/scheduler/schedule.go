@@ -38,6 +38,8 @@ type Schedule struct {
 	RunName string `json:"run_name,omitempty"`
 	// LoadedUntil is the time up to which somebody else has loaded the job; zero if that is unknown. Each later time gets its run.
 	LoadedUntil time.Time `json:"loaded_until,omitzero"`
+	// StillRunsIn names another tool that still runs the job. The schedule then stays paused.
+	StillRunsIn string `json:"still_runs_in,omitempty"`
 	// Earlier is the schedule that this one has replaced. A server that was down has not seen it.
 	Earlier *Schedule `json:"earlier,omitempty"`
 

@@ -18,7 +18,7 @@ func (m *Machine) takeLoadedUntil(j *Job, now time.Time) {
 	until := s.LoadedUntil
 	hasBegun := func(r *Run) bool { return r.HasBegun || r.State.IsActive() }
 	if !slices.ContainsFunc(j.Runs, func(r *Run) bool { return r.Kind.IsPlanned() && (hasBegun(r) || r.isBusy) }) {
-		j.Runs = slices.DeleteFunc(j.Runs, func(r *Run) bool { return r.Kind == Scheduled })
+		j.Runs = slices.DeleteFunc(j.Runs, func(r *Run) bool { return r.Kind == Scheduled || j.HasWindow && r.Kind.IsPlanned() })
 		j.PlannedUntil, j.Next = until, s.Next(until)
 		j.First = j.Next
 		return
@@ -55,7 +55,7 @@ func (m *Machine) planWindow(j *Job, now time.Time) {
 		j.PlannedUntil = s.last(j.Next.Add(-time.Second))
 	}
 	j.Next = s.Next(planned)
-	id := s.runID(j.File, planned)
+	id := j.runID(planned)
 	if j.find(id) != nil || !planned.After(j.PlannedUntil) { // the next window has this time
 		return
 	}

@@ -129,3 +129,19 @@ func TestMissedDaysOfAChildWaitForItsParent(t *testing.T) {
 		w.want(&w.started, want)
 	}
 }
+
+func TestRenamedJobKeepsItsWindowsAndItsRunIDs(t *testing.T) {
+	w := newWorld(t, "2026-03-01 12:00")
+	w.imported("a", "0 2 * * *", "2026-03-01 02:00", Facts{HasWindow: true})
+	w.Pause(w.now, "a", "")
+	w.runFor(day)
+	w.Rename("a", "shop/b")
+	w.look = always(Outcome{State: Failed, HasBegun: true})
+	w.runFor(day)
+	w.Repeat(w.now, "shop/b", "ada", time.Time{})
+	w.runFor(time.Hour)
+	w.want(&w.started, "a-at-20260302 a-at-20260303 a-at-20260303")
+	if got := w.Job("shop/b").Runs[1].Previous; !got.Equal(at("2026-03-02 02:00")) {
+		t.Errorf("the repeated window begins at %s", got)
+	}
+}
