@@ -3,6 +3,7 @@ package web
 import (
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -154,4 +155,25 @@ func TestRenamedJobSendsItsRecovery(t *testing.T) {
 	u.post("/job/rename", u.formOf("crm/orders.json", "to", "shop/orders")).want(303)
 	u.runFile(u.csvJob("shop/orders", "1\n"), "second")
 	awaitText(t, notices, "recovery")
+}
+
+func TestCopyOfADatedJobMakesUpNoDayOfTheOriginal(t *testing.T) {
+	t.Parallel()
+	u, d := newTestTeam(t).editor, newDayTables(t)
+	u.writeJob("a.json", d.job(d.since(1), "orders", "stage", ""))
+	u.awaitRuns("a.json", scheduler.Succeeded)
+	u.writeJob("copy.json", d.job(d.since(2), "orders", "stage", "")) // the ledger lacks its first day, as it lacks an old one
+	u.writeJob("other.json", d.job(d.since(2), "orders", "mart", ""))
+	u.awaitRuns("copy.json", scheduler.Failed, scheduler.Failed)
+	if cause := u.team.dispatcher.Job("copy.json").Runs[0].Cause; !strings.Contains(cause, d.start(0).Format(time.RFC3339)) {
+		t.Errorf("the cause is %s", cause)
+	}
+	u.writeJob("copy.json", d.job(d.since(0), "orders", "stage", ""))
+	failOn(t, u.team.dispatcher.ReadSchedules())
+	if j := u.team.dispatcher.Job("copy.json"); slices.ContainsFunc(j.Runs, j.IsOwed) {
+		t.Errorf("the hint has left a failed run: %+v", j.Runs[0])
+	}
+	u.awaitRuns("other.json", scheduler.Succeeded, scheduler.Succeeded)
+	d.wantRows("stage", 1)
+	d.wantRows("mart", 2)
 }

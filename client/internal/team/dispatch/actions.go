@@ -119,6 +119,9 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 	if err == nil && a.Schedule.InFile { // nobody has installed it, so nothing else has refused it
 		err = d.checkInstallable(a.File, a.Schedule)
 	}
+	if err == nil && !j.UsesPreviousStart() {
+		err = d.checkMissedDate(ctx, a)
+	}
 	if err != nil {
 		return d.refuse(ctx, a, err)
 	}

@@ -2,17 +2,21 @@ package dispatch
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
@@ -99,4 +103,31 @@ func (d *Dispatcher) followMove(from, to string) error {
 	}
 	entry := audit.Entry{Event: audit.Command, User: scheduler.ByJobFile, Action: "rename", Subject: from + " to=" + to}
 	return errors.Join(d.complete(root, r), audit.Log{Folder: d.o.Folder}.Add(entry))
+}
+
+// checkMissedDate refuses to make up a date after loadedUntil if the job has appended a recent date under other run ids. The file
+// is then a copy, and its old dates are loaded too. The ledger cannot refuse those, because it looks only at the latest loads.
+func (d *Dispatcher) checkMissedDate(ctx context.Context, a scheduler.Action) error {
+	s, r := a.Schedule, a.Run
+	if s.LoadedUntil.IsZero() || r.Kind != scheduler.Scheduled || r.HasBegun || !r.Planned.After(s.LoadedUntil) {
+		return nil
+	}
+	ownIDs := strings.TrimRight(r.ID, "0123456789tz") // the end of the id is the planned time
+	latest := s.Last(now())
+	for _, planned := range []time.Time{latest, s.Last(latest.Add(-time.Second))} { // the latest run may not have ended
+		if !planned.After(r.Planned) {
+			break
+		}
+		earlier, err := d.o.Client.FindEarlierAppend(ctx, d.path(a.File), loadOptions(s, scheduler.Run{Planned: planned}), r.ID, d.BackendOf(&r))
+		if err != nil || earlier == nil { // the run meets the same error, and explains it
+			continue
+		}
+		if scheduler.IsPlannedID(earlier.RunID) && !strings.HasPrefix(earlier.RunID, ownIDs) {
+			until := planned.Format(time.RFC3339)
+			return &errcode.Error{Code: errcode.Usage, Op: "start " + a.File,
+				Err:  fmt.Errorf("run %s of another schedule has appended the rows up to %s, so they would be doubled", earlier.RunID, until),
+				Hint: `write "loadedUntil": "` + until + `" into the schedule of the job file`}
+		}
+	}
+	return nil
 }

@@ -58,11 +58,11 @@ type span struct {
 // spanFor returns what a run of child needs of this parent: its latest time, and all since the previous time of child. A parent
 // that starts at most once a day counts by its day, also if it starts later in the day than child.
 func (s *Schedule) spanFor(child *Schedule, planned time.Time) span {
-	sp := span{from: child.last(planned.Add(-time.Second)), until: planned}
+	sp := span{from: child.Last(planned.Add(-time.Second)), until: planned}
 	if s.times.IsOncePerDay() {
 		sp.from, sp.until = s.endOfDay(sp.from, 0), s.endOfDay(child.In(planned), 0)
 	}
-	sp.last = s.last(sp.until)
+	sp.last = s.Last(sp.until)
 	sp.beforeLast = sp.last.Add(-time.Second)
 	if s.times.IsOncePerDay() { // the run of that day may have had another time
 		sp.beforeLast = s.endOfDay(sp.last, -1)

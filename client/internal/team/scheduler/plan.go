@@ -252,7 +252,7 @@ func (m *Machine) RunLatest(now time.Time, file, by string) bool {
 		return false
 	}
 	m.plan(j, now)
-	latest := j.Schedule.last(now)
+	latest := j.Schedule.Last(now)
 	if j.HasWindow {
 		for _, r := range m.repeatWindows(j, now, by, j.IsOwed) {
 			r.IsWanted = true

@@ -71,8 +71,8 @@ func (s *Schedule) In(t time.Time) time.Time { return t.In(s.zone) }
 // Next returns the first planned time after t.
 func (s *Schedule) Next(t time.Time) time.Time { return s.times.Next(s.In(t)) }
 
-// last returns the latest planned time that is not after now.
-func (s *Schedule) last(now time.Time) time.Time { return s.times.Last(s.In(now)) }
+// Last returns the latest planned time that is not after now.
+func (s *Schedule) Last(now time.Time) time.Time { return s.times.Last(s.In(now)) }
 
 // Replace sets Earlier, which may be nil. It forgets all but the last few schedules.
 func (s *Schedule) Replace(earlier *Schedule) {

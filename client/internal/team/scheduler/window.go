@@ -50,9 +50,9 @@ func (m *Machine) planWindow(j *Job, now time.Time) {
 		return
 	}
 	m.change(j.File)
-	planned := s.last(now)
+	planned := s.Last(now)
 	if j.PlannedUntil.IsZero() {
-		j.PlannedUntil = s.last(j.Next.Add(-time.Second))
+		j.PlannedUntil = s.Last(j.Next.Add(-time.Second))
 	}
 	j.Next = s.Next(planned)
 	id := j.runID(planned)
