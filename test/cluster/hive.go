@@ -22,9 +22,9 @@ const HiveZone = "Asia/Shanghai"
 
 // HiveOptions says what StartHive starts. The zero value is Hive 4 on the local file system.
 type HiveOptions struct {
-	// Version is Hive4, Hive3 or Hive1; empty means Hive4.
+	// Version is Hive4, Hive3, Hive2 or Hive1; empty means Hive4.
 	Version HiveVersion
-	// Queries gives Hive 1 or 3 a HiveServer2. Hive 4 always has one.
+	// Queries gives Hive 1, 2 or 3 a HiveServer2. Hive 4 always has one.
 	Queries bool
 	// LikeHDP gives Hive 3 strict managed tables and a notification log.
 	LikeHDP bool
@@ -35,7 +35,7 @@ type HiveOptions struct {
 	// S3A lets Hive 4 use locations with s3a://. CoreSite must name the endpoint and the keys.
 	S3A bool
 	// MariaDB, if not nil, holds the tables of the metastore in a new schema, as on real sites. Otherwise Derby does. Hive 1
-	// has only Derby.
+	// and 2 have only Derby.
 	MariaDB *Database
 	// Site has more properties for hive-site.xml.
 	Site map[string]string
@@ -120,8 +120,8 @@ func (h *Hive) bringUp(ctx context.Context, opts HiveOptions, kit hiveKit) (err 
 			return err
 		}
 	}
-	if opts.Version == Hive1 {
-		err = lay.writeHive1()
+	if opts.Version.isOld() {
+		err = lay.writeOld()
 	} else {
 		err = errors.Join(lay.write(), copyTree(kit.db, lay.db))
 	}

@@ -27,7 +27,8 @@ const (
 	Hive4 HiveVersion = "4.0.1"
 	// Hive3 runs on Java 8: its queries fail on later versions.
 	Hive3 HiveVersion = "3.1.3"
-	// Hive1 runs on Java 8, with the libraries of Hadoop 2.7.
+	// Hive2 and Hive1 run on Java 8, with the libraries of Hadoop 2.7. They have no transactions.
+	Hive2 HiveVersion = "2.3.9"
 	Hive1 HiveVersion = "1.2.2"
 )
 
@@ -54,8 +55,8 @@ func prepareHive(ctx context.Context, cache string, version HiveVersion) (hiveKi
 	if err != nil {
 		return hiveKit{}, err
 	}
-	if version == Hive1 {
-		return prepareHive1(ctx, cache, j)
+	if version.isOld() {
+		return prepareOldHive(ctx, cache, j, version)
 	}
 	pom, kit := hive4Pom, hiveKit{jvm: j, flags: hiveOpens()}
 	if version == Hive3 {

@@ -15,7 +15,8 @@ const (
 
 // HadoopOptions configures StartHadoop. The zero value is a typical cluster with one NodeManager.
 type HadoopOptions struct {
-	// Hadoop2 runs Hadoop 2.7 on Java 8 in place of Hadoop 3.4. It has no HA and no KMS, and always enforces memory limits.
+	// Hadoop2 runs Hadoop 2.7 on Java 8 in place of Hadoop 3.4. It has no HA, no KMS and no ACLs, and always enforces
+	// memory limits.
 	Hadoop2 bool
 	// HDFSOnly leaves out ResourceManager and NodeManagers, which take most of the time and memory of a start.
 	HDFSOnly bool

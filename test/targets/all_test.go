@@ -64,6 +64,21 @@ func playModes(t *testing.T, g group, kinds ...func(*mode) bool) {
 	}, names...)
 }
 
+// These tests play each cell of Hive's external tables on Hadoop 2.7 and Hive 2.3, as two users.
+
+func TestCellsOfOldHiveAdd(t *testing.T)     { playOldHive(t, adds) }
+func TestCellsOfOldHiveReplace(t *testing.T) { playOldHive(t, replaces) }
+func TestCellsOfOldHiveMerge(t *testing.T)   { playOldHive(t, merges) }
+
+func playOldHive(t *testing.T, isChosen func(*mode) bool) {
+	playTargets(t, withOldCluster, func(c cell) bool { return isChosen(c.mode) }, "hive", "hive-partition")
+}
+
+// TestMainJobOnOldYARN loads a partition of Hive 2.3 from containers, and kills the ApplicationMaster.
+func TestMainJobOnOldYARN(t *testing.T) {
+	playTargets(t, onOldYARN, named("append/kills", "replace/kills"), "hive-partition")
+}
+
 // A run on a cluster takes ten times as long, so the tests below play a sample. WEFT_SEED chooses it.
 
 func TestUsersWithKerberos(t *testing.T) {

@@ -43,23 +43,34 @@ func inHDFS(t *testing.T, s *site) schema {
 	}
 }
 
+// hive returns the Hive of the site.
+func (s *site) hive(t *testing.T) *cluster.Hive {
+	if s.secure != nil {
+		return s.secure.hive
+	}
+	return dbrig.Shared.Hive(t, cluster.Hive4)
+}
+
 // inHive lets HiveServer2 read the tables.
 func inHive(flags ...string) func(*testing.T, *site) schema {
 	return func(t *testing.T, s *site) schema {
-		database, flags := newName(), flags
-		var hive *cluster.Hive
+		hive, database, flags := s.hive(t), newName(), flags
 		var url string
 		if s.secure != nil {
-			hive, url = s.secure.hive, "hive://"+database
+			url = "hive://" + database
 			dbrig.Must(hive.Query(t.Context(), fmt.Sprintf("CREATE DATABASE %s LOCATION '%s'", database, s.secure.teamFolder(t, database))))(t)
 		} else {
-			hive = dbrig.Shared.Hive(t, cluster.Hive4)
 			dbrig.Must(hive.Query(t.Context(), "CREATE DATABASE "+database))(t)
 			url = "hive://" + hive.MetastoreAddr + "/" + database
 			flags = append([]string{"--writer=jdbcUrl=" + hive.JDBCURL()}, flags...)
 		}
 		return func(table string) *place {
 			name := database + "." + table
+			set := "ALTER TABLE " + name + " SET TBLPROPERTIES "
+			purge, keep := set+"('external.table.purge' = 'true')", []string{}
+			if hive.Version == cluster.Hive2 { // it removes only the files of a managed table
+				purge, keep = set+"('EXTERNAL' = 'FALSE')", []string{set + "('EXTERNAL' = 'TRUE')"}
+			}
 			return &place{url: url + "/" + table, flags: flags,
 				read: func() ([]row, error) { return unlessMissing(readHive(t.Context(), hive, name)) },
 				list: func() ([]string, error) {
@@ -67,12 +78,12 @@ func inHive(flags ...string) func(*testing.T, *site) schema {
 					return slices.Concat(tables...), err
 				},
 				dropDay: func(day string) error {
-					_, err := hive.Query(t.Context(), "ALTER TABLE "+name+" SET TBLPROPERTIES ('external.table.purge' = 'true')",
-						"ALTER TABLE "+name+" DROP PARTITION ("+dayColumn+" = '"+day+"')")
+					drop := "ALTER TABLE " + name + " DROP PARTITION (" + dayColumn + " = '" + day + "')"
+					_, err := hive.Query(t.Context(), append([]string{purge, drop}, keep...)...)
 					return err
 				},
 				drop: func() error {
-					_, err := hive.Query(t.Context(), "ALTER TABLE "+name+" SET TBLPROPERTIES ('external.table.purge' = 'true')", "DROP TABLE "+name)
+					_, err := hive.Query(t.Context(), purge, "DROP TABLE "+name)
 					return err
 				}}
 		}

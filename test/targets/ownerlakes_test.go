@@ -96,7 +96,7 @@ func askCatalog(p *play, method, url, body string) gjson.Result {
 // createInHive takes what follows the name in CREATE EXTERNAL TABLE. The definition leaves out what each load changes.
 func createInHive(clauses string) func(*play) func() []string {
 	return func(p *play) func() []string {
-		hive, name := dbrig.Shared.Hive(p.t, cluster.Hive4), p.place.container()+"."+p.place.table()
+		hive, name := p.site.hive(p.t), p.place.container()+"."+p.place.table()
 		dbrig.Must(hive.Query(p.t.Context(), "CREATE EXTERNAL TABLE "+name+" "+clauses))(p.t)
 		return func() (lines []string) {
 			for _, printed := range dbrig.Must(hive.Query(p.t.Context(), "SHOW CREATE TABLE "+name))(p.t) {

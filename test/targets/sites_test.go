@@ -86,13 +86,15 @@ type secureCluster struct {
 	hive   *cluster.Hive
 }
 
-func newSecureCluster(t *testing.T) *secureCluster {
-	hadoop := server(t, "YARN", func(ctx context.Context) (*cluster.SecureHadoop, error) {
-		options := cluster.HadoopOptions{AMExpiry: 2 * rig.Timeout, NodeExpiry: rig.Timeout, YarnSite: map[string]string{"yarn.log-aggregation-enable": "false"}}
+// newSecureCluster returns the cluster with a release of Hive. Hive 2.3 has Hadoop 2.7 without ACLs.
+func newSecureCluster(t *testing.T, version cluster.HiveVersion) *secureCluster {
+	hadoop := server(t, "YARN for Hive "+string(version), func(ctx context.Context) (*cluster.SecureHadoop, error) {
+		options := cluster.HadoopOptions{Hadoop2: version == cluster.Hive2, AMExpiry: 2 * rig.Timeout, NodeExpiry: rig.Timeout,
+			YarnSite: map[string]string{"yarn.log-aggregation-enable": "false"}}
 		return cluster.StartSecureHadoop(ctx, options, "authentication", "authentication")
 	})
-	hive := server(t, "Hive with Kerberos", func(ctx context.Context) (*cluster.Hive, error) {
-		return cluster.StartHive(ctx, cluster.HiveOptions{Secure: hadoop})
+	hive := server(t, "Hive with Kerberos "+string(version), func(ctx context.Context) (*cluster.Hive, error) {
+		return cluster.StartHive(ctx, cluster.HiveOptions{Version: version, Queries: true, Secure: hadoop})
 	})
 	for _, user := range []string{firstUser, secondUser} {
 		must(t, hadoop.Mkdir(t.Context(), "/user/"+user, user, "700"))
@@ -101,8 +103,12 @@ func newSecureCluster(t *testing.T) *secureCluster {
 }
 
 // withKerberos runs on one machine, as two users of a cluster. That finds their conflicts ten times faster than YARN does.
-func withKerberos(t *testing.T) *site {
-	s, c := onOneMachine(t), newSecureCluster(t)
+func withKerberos(t *testing.T) *site { return newSecureCluster(t, cluster.Hive4).fromOneMachine(t) }
+
+func withOldCluster(t *testing.T) *site { return newSecureCluster(t, cluster.Hive2).fromOneMachine(t) }
+
+func (c *secureCluster) fromOneMachine(t *testing.T) *site {
+	s := onOneMachine(t)
 	s.secure = c
 	s.env = append(c.hadoop.ClientEnv(), "HIVE_CONF_DIR="+c.hive.ConfDir)
 	s.newMachine = func(t *testing.T, user string) machine {
@@ -115,8 +121,12 @@ func (c *secureCluster) login(user string) []string {
 	return []string{"--principal=" + user, "--keytab=" + c.hadoop.Keytab}
 }
 
-func onYARN(t *testing.T) *site {
-	program, c := newProgram(t), newSecureCluster(t)
+func onYARN(t *testing.T) *site { return newSecureCluster(t, cluster.Hive4).inContainers(t) }
+
+func onOldYARN(t *testing.T) *site { return newSecureCluster(t, cluster.Hive2).inContainers(t) }
+
+func (c *secureCluster) inContainers(t *testing.T) *site {
+	program := newProgram(t)
 	s := &site{seed: testenv.Seed(t), Rig: rig.New(t, c.hadoop.Hadoop, nil, program), points: program.PointsFor(t), master: "am",
 		secure: c, env: []string{"HIVE_CONF_DIR=" + c.hive.ConfDir}}
 	s.newMachine = func(_ *testing.T, user string) machine { // a kill of the master ends the application

@@ -30,7 +30,7 @@ type verb struct {
 
 func verbs() []verb {
 	return []verb{
-		{"up", "[--nodes N] [--hive] [--secure] [--memory-enforced] [--kubernetes] [--database mariadb|mysql]", "start HDFS and YARN (or Kubernetes and S3), a database and, with --hive, a metastore and a HiveServer2", up},
+		{"up", "[--nodes N] [--hive] [--secure] [--old] [--memory-enforced] [--kubernetes] [--database mariadb|mysql]", "start HDFS and YARN (or Kubernetes and S3), a database and, with --hive, a metastore and a HiveServer2", up},
 		{"down", "", "stop exactly what up started", down},
 		{"env", "", "print shell exports: HADOOP_CONF_DIR, HIVE_CONF_DIR, WEFT_DEV_* and, with --secure, the Kerberos login", env},
 		{"status", "", "say what runs; exit code 1 when nothing does", status},

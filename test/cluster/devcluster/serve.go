@@ -23,6 +23,7 @@ type settings struct {
 	enforced bool
 	secure   bool
 	hive     bool
+	old      bool
 	database string
 	// kubernetes replaces the Hadoop.
 	kubernetes bool
@@ -35,6 +36,7 @@ func parseSettings(name string, args []string) (settings, error) {
 	f.BoolVar(&s.enforced, "memory-enforced", false, "let the NodeManagers kill containers that are larger than they asked for")
 	f.BoolVar(&s.secure, "secure", false, "start a Kerberos server, and let HDFS and YARN want a login; env logs you in")
 	f.BoolVar(&s.hive, "hive", false, "start a Hive metastore and a HiveServer2, with their tables in HDFS")
+	f.BoolVar(&s.old, "old", false, "start Hadoop 2.7 without ACLs and, with --hive, Hive 2.3")
 	f.BoolVar(&s.kubernetes, "kubernetes", false, "start a Kubernetes with two nodes and an object store instead of HDFS and YARN; it needs root")
 	f.StringVar(&s.database, "database", "mariadb", "mariadb or mysql")
 	if err := f.Parse(args); err != nil {
@@ -46,8 +48,8 @@ func parseSettings(name string, args []string) (settings, error) {
 	if s.database != "mariadb" && s.database != "mysql" {
 		return s, fmt.Errorf("no database %q: mariadb or mysql", s.database)
 	}
-	if s.kubernetes && (s.hive || s.secure || s.enforced) {
-		return s, errors.New("--kubernetes starts no Hadoop: leave out --hive, --secure and --memory-enforced")
+	if s.kubernetes && (s.hive || s.secure || s.old || s.enforced) {
+		return s, errors.New("--kubernetes starts no Hadoop: leave out --hive, --secure, --old and --memory-enforced")
 	}
 	return s, nil
 }
@@ -114,7 +116,11 @@ func startHadoopAndHive(ctx context.Context, s settings, running *state, atEnd f
 	if !s.hive {
 		return nil
 	}
-	hive, err := cluster.StartHive(ctx, cluster.HiveOptions{DefaultFS: running.HDFS, Secure: secure})
+	opts := cluster.HiveOptions{DefaultFS: running.HDFS, Secure: secure, Queries: true}
+	if s.old {
+		opts.Version = cluster.Hive2
+	}
+	hive, err := cluster.StartHive(ctx, opts)
 	if err != nil {
 		return err
 	}
@@ -126,7 +132,7 @@ func startHadoopAndHive(ctx context.Context, s settings, running *state, atEnd f
 
 // startHadoop starts a Hadoop, optionally with Kerberos. Without Kerberos the second result is nil.
 func startHadoop(ctx context.Context, s settings) (*cluster.Hadoop, *cluster.SecureHadoop, error) {
-	opts := cluster.HadoopOptions{NodeManagers: s.nodes, MemoryEnforced: s.enforced}
+	opts := cluster.HadoopOptions{NodeManagers: s.nodes, MemoryEnforced: s.enforced, Hadoop2: s.old}
 	if !s.secure {
 		h, err := cluster.StartHadoop(ctx, opts)
 		return h, nil, err
