@@ -183,11 +183,19 @@ func (c *Client) callEach(ctx context.Context, timeout time.Duration, op string,
 	return nil, false, transport(op, errors.Join(failures...))
 }
 
+// thrown returns the exception in a result. One that the method does not list counts as a MetaException, so that it is never
+// taken for an empty answer.
 func (m method) thrown(op string, result thrift.Struct) error {
-	for i, class := range m.exceptions {
-		if e := result.Struct(int16(i + 1)); e != nil {
-			return declared(op, class, e.String(1))
+	for _, field := range result {
+		e, isStruct := field.Value.(thrift.Struct)
+		if field.ID <= 0 || !isStruct {
+			continue
 		}
+		class := metaException
+		if int(field.ID) <= len(m.exceptions) {
+			class = m.exceptions[field.ID-1]
+		}
+		return declared(op, class, e.String(1))
 	}
 	return nil
 }

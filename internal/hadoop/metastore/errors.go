@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"
@@ -41,6 +42,9 @@ func declared(op, class, text string) error {
 	if hasAny(text, vagueTexts) { // it keeps its class, because only the few tries of the client are worth their time
 		e.Err = fmt.Errorf("%w: %s", errRolledBack, text)
 	}
+	if hasAny(text, vagueTexts) || hasAny(text, lostDatabaseTexts) { // get_database turns each failure into NoSuchObjectException
+		class = pick.If(class == noSuchObject, metaException, class)
+	}
 	switch class {
 	case noSuchObject, unknownDatabase:
 		e.Reason, e.Err = plugins.ReasonNotFound, fmt.Errorf("%w: %s", ErrNotFound, text)
@@ -59,15 +63,18 @@ func declared(op, class, text string) error {
 var (
 	deniedTexts    = []string{"AccessControlException", "Permission denied", "HiveAccessControlException", "not authorized", "does not have privileges", "not allowed to impersonate"}
 	transientTexts = []string{"ConnectException", "SocketTimeoutException", "StandbyException", "SafeModeException", "RetriableException",
-		"JDOException", "JDODataStoreException", "SQLException", "SQLTransientConnectionException", "Communications link failure",
-		"NoRouteToHostException", "EOFException", "Unable to acquire a connection", "deadlock", "Deadlock"}
+		"JDOException", "JDODataStoreException", "SQLException", "SQLTransientConnectionException",
+		"NoRouteToHostException", "EOFException", "deadlock", "Deadlock"}
+	// lostDatabaseTexts say that the metastore cannot reach its database. They are in lower case.
+	lostDatabaseTexts = []string{"communications link failure", "unable to acquire a connection", "could not create connection",
+		"connection is closed", "connection has been closed", "connection is not available", "after connection closed"}
 )
 
 func classOf(text string) (plugins.Class, plugins.Reason) {
 	switch inText := func(word string) bool { return strings.Contains(text, word) }; {
 	case slices.ContainsFunc(deniedTexts, inText):
 		return plugins.Fatal, plugins.ReasonPermission
-	case slices.ContainsFunc(transientTexts, inText):
+	case slices.ContainsFunc(transientTexts, inText), hasAny(text, lostDatabaseTexts):
 		return plugins.Transient, plugins.ReasonUnreachable
 	}
 	return plugins.Permanent, plugins.ReasonUnknown

@@ -19,6 +19,13 @@ func (c *Client) TableKinds(ctx context.Context, database string) (map[string]st
 			kinds[t.String(2)] = t.String(3)
 		}
 	}
+	if lacksMethod(err) { // Hive 1 lacks it
+		err = c.EachTableIn(ctx, database, func(t *Table) {
+			if t.Database == database {
+				kinds[t.Name] = t.Kind
+			}
+		})
+	}
 	return kinds, err
 }
 
@@ -86,7 +93,7 @@ func (c *Client) eachNamedTable(ctx context.Context, database string, names []st
 	r, err := c.call(ctx, "get tables of "+database, m, thrift.Struct{{ID: 1, Value: request}})
 	tables := r.Struct(0).Structs(1)
 	if lacksMethod(err) {
-		r, err = c.call(ctx, "get tables of "+database, method{name: "get_table_objects_by_name"}, request[:2])
+		r, err = c.call(ctx, "get tables of "+database, method{"get_table_objects_by_name", m.exceptions}, request[:2])
 		tables = r.Structs(0)
 	}
 	for _, t := range tables {

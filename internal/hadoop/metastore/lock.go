@@ -2,6 +2,7 @@ package metastore
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 
@@ -74,6 +75,9 @@ func (c *Client) HoldsLock(ctx context.Context, id int64) (bool, error) {
 
 // Unlock releases a lock, which may be gone already.
 func (c *Client) Unlock(ctx context.Context, id int64) error {
-	_, err := c.call(ctx, "release a lock", method{name: "unlock"}, thrift.Struct{{ID: 1, Value: thrift.Struct{{ID: 1, Value: id}}}})
+	_, err := c.call(ctx, "release a lock", method{"unlock", []string{noSuchObject}}, thrift.Struct{{ID: 1, Value: thrift.Struct{{ID: 1, Value: id}}}})
+	if errors.Is(err, ErrNotFound) {
+		return nil
+	}
 	return err
 }

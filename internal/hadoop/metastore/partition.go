@@ -8,9 +8,11 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // Partition is a partition of a table.
@@ -120,9 +122,14 @@ func (c *Client) DropPartition(ctx context.Context, t *Table, p *Partition) erro
 
 // PartitionNames returns the Directory of each partition of a table.
 func (c *Client) PartitionNames(ctx context.Context, t *Table) ([]string, error) {
-	m := method{"get_partition_names", []string{noSuchObject, metaException}}
-	r, err := c.call(ctx, "list the partitions of "+t.String(), m,
+	r, err := c.call(ctx, "list the partitions of "+t.String(), method{name: "get_partition_names"},
 		thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: int16(-1)}})
+	// The first exception is MetaException before Hive 3, and NoSuchObjectException since. Vendors mix these releases.
+	if r.Has(1) {
+		if _, missing := c.Table(ctx, t.Database, t.Name); errors.Is(missing, ErrNotFound) {
+			return nil, missing
+		}
+	}
 	return r.Strings(0), err
 }
 
@@ -139,7 +146,10 @@ func (c *Client) timeFor(partitions int) time.Duration {
 func (c *Client) Partitions(ctx context.Context, t *Table, names []string) (map[string]*Partition, error) {
 	// The server spells the name again from its values, and releases differ in what they escape.
 	if len(names) == 1 && plainName().MatchString(names[0]) {
-		return c.onePartition(ctx, t, names[0])
+		found, err := c.onePartition(ctx, t, names[0])
+		if !errors.Is(err, errUnsureSpelling) {
+			return found, err
+		}
 	}
 	m := method{"get_partitions_by_names", []string{metaException, noSuchObject, invalidObject}}
 	found := make(map[string]*Partition, len(names))
@@ -167,6 +177,13 @@ func (c *Client) Partitions(ctx context.Context, t *Table, names []string) (map[
 
 var plainName = lazyregexp.New(`^\w+=[\w.-]+(/\w+=[\w.-]+)*$`)
 
+// errUnsureSpelling says that get_partition may have found a partition whose values differ in case. That happens if the
+// database of the metastore ignores case. The answer has the values of the request, so only its location shows the stored ones.
+var errUnsureSpelling = errors.New("the partition may have another spelling")
+
+// otherSpellingText is how Hive 4 refuses such a partition.
+const otherSpellingText = "but metastore is returning a partition with name"
+
 // onePartition is Partitions for one name. For a list of names the server writes about ten SQL statements, which its
 // database must compile each time. For one partition it has prepared statements.
 func (c *Client) onePartition(ctx context.Context, t *Table, name string) (map[string]*Partition, error) {
@@ -175,10 +192,14 @@ func (c *Client) onePartition(ctx context.Context, t *Table, name string) (map[s
 		return map[string]*Partition{}, nil
 	}
 	if err != nil {
-		return nil, err
+		return nil, pick.If(strings.Contains(err.Error(), otherSpellingText), errUnsureSpelling, err)
 	}
 	if err := p.checkValues(t); err != nil {
 		return nil, err
+	}
+	hasLetters := strings.ContainsFunc(strings.Join(p.Values, ""), unicode.IsLetter)
+	if hasLetters && !strings.Contains(p.Storage.Location+"/", "/"+name+"/") {
+		return nil, errUnsureSpelling
 	}
 	return map[string]*Partition{Directory(t.PartitionKeys, p.Values): p}, nil
 }

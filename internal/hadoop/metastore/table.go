@@ -179,8 +179,8 @@ func (c *Client) AlterColumns(ctx context.Context, t *Table) error {
 	defer c.Close() // that ends the setting
 	// Hive 3 has added the second name. The declared exception only says that the server lacks one.
 	for _, key := range []string{TypeCheck, strings.TrimPrefix(TypeCheck, "hive.")} {
-		_, err := c.call(ctx, "set "+key, method{name: "setMetaConf"}, thrift.Struct{{ID: 1, Value: key}, {ID: 2, Value: "false"}})
-		if err != nil && !isRefusal(err) {
+		r, err := c.call(ctx, "set "+key, method{name: "setMetaConf"}, thrift.Struct{{ID: 1, Value: key}, {ID: 2, Value: "false"}})
+		if err != nil && !r.Has(1) && !isRefusal(err) {
 			return err
 		}
 	}

@@ -27,9 +27,11 @@ func (c *Client) Version(ctx context.Context) (string, error) {
 		method, lackedBy string
 		args             thrift.Struct
 	}{{"get_file_metadata", "1", thrift.Struct{{ID: 1, Value: noFiles}}}, {"get_metastore_db_uuid", "2", nil}} {
-		if _, err := c.call(ctx, op, method{name: probe.method}, probe.args); lacksMethod(err) {
+		r, err := c.call(ctx, op, method{name: probe.method}, probe.args)
+		if lacksMethod(err) {
 			return probe.lackedBy, nil
-		} else if err != nil && !isRefusal(err) {
+		}
+		if err != nil && !r.Has(1) && !isRefusal(err) { // an exception also shows that the server has the method
 			return "", err
 		}
 	}

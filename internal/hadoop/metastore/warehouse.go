@@ -9,9 +9,8 @@ import (
 
 // setting returns a value of the server's configuration; "" if it has none or does not show it.
 func (c *Client) setting(ctx context.Context, key string) (string, error) {
-	// The declared exception only says that the key is hidden.
 	r, err := c.call(ctx, "get the setting "+key, method{name: "get_config_value"}, thrift.Struct{{ID: 1, Value: key}, {ID: 2, Value: ""}})
-	if isRefusal(err) {
+	if r.Has(1) || isRefusal(err) { // the declared exception only says that the key is hidden
 		return "", nil
 	}
 	return r.String(0), err
