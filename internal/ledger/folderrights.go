@@ -26,15 +26,27 @@ func (f Folder) isShared() bool { return f.Table.Name != "" }
 
 // wantedRights returns fs.ErrNotExist while the table has no folder.
 func (f Folder) wantedRights(ctx context.Context) (fsys.Rights, error) {
+	table, err := f.tableRights(ctx)
+	return f.rightsBeside(table), err
+}
+
+// tableRights returns the rights of the folder that the ledger follows.
+func (f Folder) tableRights(ctx context.Context) (fsys.Rights, error) {
 	if f.IsForWriters {
-		parent, err := fsys.RightsOf(ctx, f.FS, path.Dir(f.Dir))
-		if !parent.IsShared() {
-			return fsys.Rights{Owner: parent.Owner, Group: parent.Group, Mode: privatePerm}, err
+		return fsys.RightsOf(ctx, f.FS, path.Dir(f.Dir))
+	}
+	return fsys.RightsOf(ctx, f.FS, f.Table.Name)
+}
+
+// rightsBeside returns the rights that the ledger of a table shall have.
+func (f Folder) rightsBeside(table fsys.Rights) fsys.Rights {
+	if f.IsForWriters {
+		if !table.IsShared() {
+			return fsys.Rights{Owner: table.Owner, Group: table.Group, Mode: privatePerm}
 		}
-		return parent.OnlyWriters(), err
+		return table.OnlyWriters()
 	}
 	const listAndEnter = 5
-	table, err := fsys.RightsOf(ctx, f.FS, f.Table.Name)
 	table.Mode &^= fs.ModeSticky // each writer removes the older files
 	return table.Map(func(bits fs.FileMode) fs.FileMode {
 		switch {
@@ -44,7 +56,7 @@ func (f Folder) wantedRights(ctx context.Context) (fsys.Rights, error) {
 			return listAndEnter
 		}
 		return 0
-	}), err
+	})
 }
 
 // makeFolders creates the folder of the ledger, and those down to dir.
@@ -141,25 +153,46 @@ type Adjustment struct {
 // FollowTable gives an existing ledger the rights that its table has now, as far as the account owns the ledger. It reports
 // no error, because the next read or write does.
 func (f Folder) FollowTable(ctx context.Context) Adjustment {
-	want, err := f.wantedRights(ctx)
+	table, err := f.tableRights(ctx)
 	if err != nil {
 		return Adjustment{HasTable: !errors.Is(err, fs.ErrNotExist)}
 	}
-	done := Adjustment{HasTable: true}
+	done, want := Adjustment{HasTable: true}, f.rightsBeside(table)
 	has, err := fsys.RightsOf(ctx, f.FS, f.Dir)
 	if err != nil || has.Equal(want.For(has.Owner, has.Group)) {
 		return done
 	}
 	unfinished := want
 	unfinished.Mode |= fs.ModeSticky // after a kill the rights still differ, so the next run goes on
+	if f.lacksOnlyRefusedACL(ctx, has, unfinished) {
+		return done
+	}
 	if err := fsys.Grant(ctx, f.FS, f.Dir, unfinished); err != nil {
-		if errors.Is(err, fs.ErrPermission) && has.Mode&^want.Mode&0o077 != 0 {
+		const othersEnter = 0o011 // Sentry shows the mode 771 for each folder of a database
+		if errors.Is(err, fs.ErrPermission) && has.Mode&^want.Mode&^(table.Mode&othersEnter)&0o077 != 0 {
 			done.Command = f.commandFor(want, has)
 		}
 		return done
 	}
+	now, err := fsys.RightsOf(ctx, f.FS, f.Dir)
+	if err == nil && now.Equal(has) && has.Mode&fs.ModeSticky == 0 { // an authorizer shows its own rights, whatever is set
+		return done
+	}
 	f.grantTree(ctx, f.Dir, want)
 	return done
+}
+
+// lacksOnlyRefusedACL reports whether the ledger has all rights that it can get on a file system without ACLs. It tries to
+// set the ACL, because an administrator may have turned them on.
+func (f Folder) lacksOnlyRefusedACL(ctx context.Context, has, unfinished fsys.Rights) bool {
+	withACL := unfinished.For(has.Owner, has.Group)
+	if len(has.Named) > 0 || has.Mode != withACL.Mode&^fs.ModeSticky {
+		return false
+	}
+	if has.Group != unfinished.Group && fsys.SetOwner(ctx, f.FS, f.Dir, "", unfinished.Group) == nil {
+		return false
+	}
+	return fsys.SetRights(ctx, f.FS, f.Dir, withACL) != nil
 }
 
 // grantTree skips what belongs to other users, and follows no link.
