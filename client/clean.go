@@ -34,6 +34,9 @@ func (c *Client) Clean(ctx context.Context, o CleanOptions) (*CleanReport, error
 func (c *Client) clean(ctx context.Context, at place, remove bool, own *ownRuns) (_ *CleanReport, err error) {
 	op := c.begin("")
 	defer op.end(&err)
+	if own != nil {
+		op.OfferKeytabs(own.spec)
+	}
 	cl := &cleaner{site: op.Site.Clean, yes: remove, own: own, now: time.Now(), left: &targetCleaner{op: op, yes: remove}}
 	err = op.withBackend(at, func(b backend.Backend) (err error) {
 		if cl.root, err = b.Root(ctx); err != nil {
@@ -191,7 +194,7 @@ func (c *cleaner) cleanRun(ctx context.Context, run string, folder checkpoint.Fo
 		return nil
 	}
 	isPacked := c.own != nil && result != nil && result.State == job.StateSucceeded
-	if c.own != nil && !isPacked && !c.own.isSync {
+	if c.own != nil && !isPacked && !c.own.spec.OnlySyncs() {
 		c.report.kept(it, "it has not succeeded, and can still be resumed; weft clean removes it")
 		return nil
 	}

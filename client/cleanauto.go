@@ -22,8 +22,8 @@ const autoCleanDeadline = 2 * time.Minute
 
 // ownRuns selects the earlier runs of one job.
 type ownRuns struct {
-	job     string
-	isSync  bool
+	// spec is the job with its secrets. The cleaning logs in with the keytab that it names.
+	spec    *job.Spec
 	current string
 	// isOfOldTool says that no caller repeats the id that weft has made for a run.
 	isOfOldTool bool
@@ -41,7 +41,7 @@ func (o *ownRuns) mayBeRepeated(ctx context.Context, folder checkpoint.Folder) b
 // has reports whether the setting may clean a run. A copy may have the name of the sync that needs its record.
 func (o *ownRuns) has(ctx context.Context, run string, folder checkpoint.Folder) bool {
 	spec, err := folder.Spec(ctx)
-	return err == nil && run != o.current && spec.Name == o.job && spec.OnlySyncs() == o.isSync
+	return err == nil && run != o.current && spec.Name == o.spec.Name && spec.OnlySyncs() == o.spec.OnlySyncs()
 }
 
 // cleanOwnRuns follows the start of a run. A failure only leaves some files.
@@ -51,7 +51,7 @@ func (op *operation) cleanOwnRuns(ctx context.Context, spec *job.Spec, run *Run,
 	}
 	ctx, cancel := context.WithTimeout(ctx, autoCleanDeadline)
 	defer cancel()
-	own := &ownRuns{job: spec.Name, isSync: spec.OnlySyncs(), current: run.ID, isOfOldTool: isOfOldTool}
+	own := &ownRuns{spec: spec, current: run.ID, isOfOldTool: isOfOldTool}
 	report, err := op.client.clean(ctx, run.at, true, own)
 	if err != nil {
 		if !errors.Is(ctx.Err(), context.Canceled) {

@@ -4,6 +4,7 @@ package secure
 
 import (
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/rig"
@@ -34,6 +35,13 @@ func TestKeytabInTheJob(t *testing.T) {
 
 	target := folder + "/submitted"
 	r.Succeeded(t, r.Run(t, call("submit", with(target, datax), "--run-id", "jobkeytab", "-o", "json")), target, rows)
+	launched := call("datax", with(folder+"/launched", datax)) // a launcher cleans the old runs of its job
+	launched.Env = append(launched.Env, "WEFT_DATAX_FLAGS=--cluster=yarn")
+	got := r.Run(t, launched)
+	got.Want(t, 0)
+	if strings.Contains(got.Stderr, "not cleaned") {
+		t.Errorf("the cleaning has no login:\n%s", got.Stderr)
+	}
 	r.Run(t, call("resume", "jobkeytab")).Want(t, 0, "has succeeded before")
 	r.Run(t, call("status", "jobkeytab")).Want(t, 0, "SUCCEEDED")
 
