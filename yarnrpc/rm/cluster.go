@@ -26,15 +26,19 @@ type Metrics struct {
 	Nodes, Active, Lost, Unhealthy, Decommissioned, Decommissioning, Rebooted, Shutdown int32
 }
 
-// Metrics fetches the cluster's node counts.
+// Metrics fetches the cluster's node counts. Hadoop 2.7 tells only the number of its nodes, so all of them count as active.
 func (c *Client) Metrics(ctx context.Context) (Metrics, error) {
 	var resp pb.GetClusterMetricsResponseProto
 	if err := c.Call(ctx, "getClusterMetrics", &pb.GetClusterMetricsRequestProto{}, &resp); err != nil {
 		return Metrics{}, err
 	}
 	m := resp.GetClusterMetrics()
+	active := m.GetNumActiveNms()
+	if m != nil && m.NumActiveNms == nil { // before Hadoop 2.8
+		active = m.GetNumNodeManagers()
+	}
 	return Metrics{
-		Nodes: m.GetNumNodeManagers(), Active: m.GetNumActiveNms(), Lost: m.GetNumLostNms(), Unhealthy: m.GetNumUnhealthyNms(),
+		Nodes: m.GetNumNodeManagers(), Active: active, Lost: m.GetNumLostNms(), Unhealthy: m.GetNumUnhealthyNms(),
 		Decommissioned: m.GetNumDecommissionedNms(), Decommissioning: m.GetNumDecommissioningNms(),
 		Rebooted: m.GetNumRebootedNms(), Shutdown: m.GetNumShutdownNms(),
 	}, nil
