@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
@@ -43,7 +44,10 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 	if key.isOfSync && abilities.OfReader(reader).Replayer != nil { // its changes are reduced to one row for each key
 		return nil, nil
 	}
-	source, isQuery := definitionOf(ctx, abilities.OfReader(reader), plan)
+	source, isQuery, err := definitionOf(ctx, abilities.OfReader(reader), plan)
+	if err != nil {
+		return nil, err
+	}
 	doubt := key.doubt(source, plan)
 	isTable := source != nil && !isQuery && abilities.OfReader(reader).SQL != nil
 	plan.MayHaveVersions = isTable && !key.isOfSync && !sqlddl.IsUnique(source, plan.Columns, key.columns)
@@ -164,31 +168,42 @@ func keyFinding[H remedy.Text](severity plugins.Severity, hint H, format string,
 // definitionOf returns the definition of the source. That of a query or a keyed store has at most a key. It is nil for files
 // and topics, whose rows have an order, and for a source that may not be read twice.
 // isQuery says that the source is an SQL database whose catalogue does not describe the rows.
-func definitionOf(ctx context.Context, reader *abilities.Reader, plan *job.Plan) (_ *plugins.Definition, isQuery bool) {
+// It returns only the errors that may pass. After another one no key is known: an account may read a table but not its catalogue.
+func definitionOf(ctx context.Context, reader *abilities.Reader, plan *job.Plan) (_ *plugins.Definition, isQuery bool, _ error) {
 	if plan.Definition != nil {
-		return plan.Definition, false
+		return plan.Definition, false, nil
 	}
 	unknown := &plugins.Definition{Columns: make([]plugins.ColumnDefinition, len(plan.Columns))}
 	isSQL := reader.SQL != nil
 	if reader.Definer != nil {
 		source, err := reader.Definer.Define(ctx)
-		if err != nil { // an account may read a table but not its catalogue, so no key is known
-			return unknown, isSQL
+		if err != nil {
+			return unknown, isSQL, ifPassing(err)
 		} else if source != nil {
-			return source, false
+			return source, false, nil
 		}
 	}
 	switch info := plugins.SourceInfoOf(reader); {
 	case info.FindUniqueKey != nil:
-		if key, err := info.FindUniqueKey(ctx); err == nil { // without a key, the run searches the rows
-			unknown.Key = key
+		key, err := info.FindUniqueKey(ctx)
+		if err != nil { // without a key, the run searches the rows
+			return unknown, isSQL, ifPassing(err)
 		}
+		unknown.Key = key
 	case info.UniqueKey != nil:
 		unknown.Key = info.UniqueKey()
 	case !isSQL:
-		return nil, false
+		return nil, false, nil
 	}
-	return unknown, isSQL
+	return unknown, isSQL, nil
+}
+
+// ifPassing returns an error if another try may not meet it, and otherwise nil.
+func ifPassing(err error) error {
+	if retry.MayPass(err) {
+		return err
+	}
+	return nil
 }
 
 // upsertKey has the answers of a plugins.Upserter.

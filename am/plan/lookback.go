@@ -52,7 +52,11 @@ func coverLateRows(ctx context.Context, o Options, plan *job.Plan, reader *abili
 // isKeyUniqueInLookBack reports whether each row of the look-back would replace only its own copy.
 func isKeyUniqueInLookBack(ctx context.Context, o Options, plan *job.Plan, reader *abilities.Reader) (bool, error) {
 	key := o.upsertKey
-	if key.identifiesRows(ctx, reader, plan) {
+	source, _, err := definitionOf(ctx, reader, plan)
+	if err != nil {
+		return false, err
+	}
+	if key.identifiesRows(source, plan) {
 		return true, nil
 	}
 	column := key.plainColumn(o.Spec, plan)
@@ -81,8 +85,7 @@ func (k upsertKey) plainColumn(spec *job.Spec, plan *job.Plan) string {
 
 // identifiesRows reports whether the key of an upsert is a key of the source, and no more. Only then does a row that is read
 // again replace its own copy. With fewer columns it could replace a newer row. A further one may have the day of the run.
-func (k upsertKey) identifiesRows(ctx context.Context, reader *abilities.Reader, plan *job.Plan) bool {
-	source, _ := definitionOf(ctx, reader, plan)
+func (k upsertKey) identifiesRows(source *plugins.Definition, plan *job.Plan) bool {
 	if source == nil || !sqlddl.IsUnique(source, plan.Columns, k.columns) {
 		return false
 	}

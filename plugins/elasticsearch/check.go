@@ -103,7 +103,11 @@ func (w *writer) Check(ctx context.Context) []plugins.Finding {
 // checkNames looks at aliases and pipeline. Map calls it, so that every run does it before Prepare.
 func (w *writer) checkNames(ctx context.Context) error {
 	for _, alias := range w.config.Alias {
-		if list, _ := w.client.indices(ctx, alias); alias == w.config.Index || len(list) == 1 && list[0].name == alias {
+		list, err := w.client.indices(ctx, alias)
+		if unlessForbidden(err) != nil && statusOf(err) != http.StatusNotFound {
+			return err
+		}
+		if alias == w.config.Index || len(list) == 1 && list[0].name == alias {
 			return fault.Fatal(plugins.ReasonExists, "choose another alias", "alias %s is the name of an index", alias)
 		}
 	}

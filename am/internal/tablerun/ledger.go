@@ -329,8 +329,12 @@ func (l *load) findsEmptied(ctx context.Context) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, countDeadline)
 	defer cancel()
-	isWiped, err := info.IsWiped(ctx)
-	return isWiped && err == nil // the account need not be able to read its target
+	var isWiped bool
+	err := retry.Insist(ctx, l.run.Log, countDeadline, "look for rows in the target", func(ctx context.Context) (err error) {
+		isWiped, err = info.IsWiped(ctx)
+		return err
+	})
+	return err == nil && isWiped // the account need not be able to read its target
 }
 
 // Admit implements commit.Ledger.

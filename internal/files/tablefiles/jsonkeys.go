@@ -54,8 +54,12 @@ func (w *Writer) followJSON(ctx context.Context, kept keptFiles, source, target 
 		if len(stored.names) == 0 {
 			continue
 		}
-		if own, _ := kept(); len(own) > 0 && w.hasRenamedKey(ctx, stored.names, namesOf(target)) { // another day may have other columns
-			if err := w.refuseRenamedKey(ctx, f, stored.names, target); err != nil {
+		if own, _ := kept(); len(own) > 0 { // another day may have other columns
+			isRenamed, err := w.hasRenamedKey(ctx, stored.names, namesOf(target))
+			if isRenamed {
+				err = w.refuseRenamedKey(ctx, f, stored.names, target)
+			}
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -72,9 +76,9 @@ func (w *Writer) followJSON(ctx context.Context, kept keptFiles, source, target 
 
 // hasRenamedKey reports whether the columns differ from the keys of a file in one name, and in nothing else. Only a declared
 // column of a table counts, because the fields of documents may be optional.
-func (w *Writer) hasRenamedKey(ctx context.Context, stored, own []string) bool {
+func (w *Writer) hasRenamedKey(ctx context.Context, stored, own []string) (bool, error) {
 	if w.config.MixedSchemas || len(stored) != len(own) || isHistory(stored, own) {
-		return false
+		return false, nil
 	}
 	var renamed []int
 	for i := range own {
@@ -83,34 +87,37 @@ func (w *Writer) hasRenamedKey(ctx context.Context, stored, own []string) bool {
 		}
 	}
 	if len(renamed) != 1 {
-		return false
+		return false, nil
 	}
-	columns := w.declaredColumns(ctx)
-	return len(columns) == len(own) && columns[renamed[0]].Type != ""
+	columns, err := w.declaredColumns(ctx)
+	return len(columns) == len(own) && columns[renamed[0]].Type != "", err
 }
 
 // declaredColumns asks the catalog of the source. It returns nil if there is none, or if the account may not read it.
-func (w *Writer) declaredColumns(ctx context.Context) []plugins.ColumnDefinition {
+func (w *Writer) declaredColumns(ctx context.Context) ([]plugins.ColumnDefinition, error) {
 	source, canRead := w.setup.Source.(interface {
 		NewReader() (plugins.Reader, error)
 	})
 	if !canRead {
-		return nil
+		return nil, nil
 	}
 	reader, err := source.NewReader()
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	defer reader.Close() // it has only read the catalog
 	definer, isTable := plugins.As[plugins.Definer](reader)
 	if !isTable {
-		return nil
+		return nil, nil
 	}
 	table, err := definer.Define(ctx)
-	if table == nil || err != nil {
-		return nil
+	if plugins.ReasonOf(err) == plugins.ReasonPermission {
+		return nil, nil
 	}
-	return table.Columns
+	if table == nil || err != nil {
+		return nil, err
+	}
+	return table.Columns, nil
 }
 
 // followJSONTypes keeps strings where the reader has only guessed another type. It warns of the other differences.

@@ -72,7 +72,10 @@ func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 			continue
 		}
 		committed, err := readCommittedRows(ctx, w.DB.Checkpoints(), s, other.Run)
-		if err != nil || !committed.hasRows {
+		if err != nil && !w.System.IsTableMissing(err) {
+			return append(found, plugins.FindingOf("checkpointTable", w.System.WrapError("look for the rows of run "+other.Run, err)))
+		}
+		if !committed.hasRows {
 			continue
 		}
 		if overlap == plugins.PossibleOverlap {
