@@ -24,8 +24,13 @@ func (r *Reader) ShareSnapshot(ctx context.Context) (string, error) {
 	}
 	r.exporter = s
 	delete(r.sessions, 0)
-	token, err := sqlconn.FirstValue(s.query(ctx, beginSnapshot+"; SELECT "+exportedToken))
-	if serverErrorOf(err) != nil { // a proxy or a server in the mode FIPS may refuse it
+	var token, begun string
+	row, err := sqlconn.FirstRow(s.query(ctx, beginSnapshot+"; SELECT "+exportedToken+", "+transactionStart))
+	if err == nil {
+		sqlconn.Scan(row, &token, &begun)
+		err = s.checkReadsInPlace(ctx, begun)
+	}
+	if isRefusedSnapshot(err) { // a proxy or a server in the mode FIPS may refuse it
 		return "", nil
 	}
 	return token, err
@@ -60,15 +65,18 @@ var errOtherSnapshot = errors.New("the server has another snapshot with that id"
 // importSnapshot begins a transaction in the snapshot of an exportedToken. Each further statement begins with a semicolon.
 func (s *session) importSnapshot(ctx context.Context, token, further string) error {
 	id, content, _ := strings.Cut(token, "@")
-	found, err := sqlconn.FirstValue(s.query(ctx, beginSnapshot+"; SET TRANSACTION SNAPSHOT "+sqltext.QuoteText(id)+further+
-		"; SELECT md5(txid_current_snapshot()::text)"))
-	if err == nil && found != content {
+	row, err := sqlconn.FirstRow(s.query(ctx, beginSnapshot+"; SET TRANSACTION SNAPSHOT "+sqltext.QuoteText(id)+further+
+		"; SELECT md5(txid_current_snapshot()::text), "+transactionStart))
+	if err != nil {
+		return err
+	}
+	if sqlconn.Text(row[0]) != content {
 		return errOtherSnapshot
 	}
-	return err
+	return s.checkReadsInPlace(ctx, sqlconn.Text(row[1]))
 }
 
 // isRefusedSnapshot tells the answer of a server from a broken connection.
 func isRefusedSnapshot(err error) bool {
-	return serverErrorOf(err) != nil || errors.Is(err, errOtherSnapshot)
+	return serverErrorOf(err) != nil || errors.Is(err, errOtherSnapshot) || errors.Is(err, errReadsElsewhere)
 }

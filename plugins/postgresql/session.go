@@ -30,6 +30,8 @@ type session struct {
 	serverZone, chosenZone string
 	// pooled is nil if the connection has a session of its own.
 	pooled *pooledSettings
+	// readsInPlace says that checkReadsInPlace has succeeded.
+	readsInPlace bool
 	// plans is nil behind a pooler, in a relative of PostgreSQL, and in an old server.
 	plans *keptPlans
 }

@@ -82,7 +82,14 @@ func (s *session) joinSnapshot(ctx context.Context, token string) (err error) {
 			return &plugins.Error{Class: plugins.Lost, Reason: plugins.ReasonSnapshotLost, Op: "join snapshot " + id, Err: err}
 		}
 	}
-	return nil
+	begun, err := sqlconn.FirstValue(s.query(ctx, "SET TRANSACTION READ ONLY; SELECT "+transactionStart)) // the first one changes nothing
+	if err == nil {
+		err = s.checkReadsInPlace(ctx, begun)
+	}
+	if errors.Is(err, errReadsElsewhere) {
+		return sqlconn.Fatal("join snapshot "+id, plugins.ReasonConfig, "connect to the server itself, or use consistency: split", "%v", err)
+	}
+	return err
 }
 
 // Release implements plugins.Snapshotter.
