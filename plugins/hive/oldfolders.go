@@ -71,7 +71,11 @@ func (w *writer) checkFolderOfNewTable(ctx context.Context) error {
 			return w.fatalWith(plugins.ReasonExists, remedy.JobHint("choose another folder with %s", remedy.Writer("location", "PATH")),
 				"it would be created in %s, which %s uses", d.Location, user)
 		}
-		if len(d.Keys) > 0 || w.config.mode == filetarget.Overwrite { // each new partition is checked by itself
+		if len(d.Keys) > 0 { // each new partition is checked by itself
+			w.warnOfOldPartitions(ctx)
+			return nil
+		}
+		if w.config.mode == filetarget.Overwrite {
 			return nil
 		}
 		old, err := w.folder.FindOldFiles(ctx, d.Location)
@@ -84,6 +88,24 @@ func (w *writer) checkFolderOfNewTable(ctx context.Context) error {
 		}
 		return w.oldFilesError("it", d.Location, old, remedy.Hint("create the table with the DDL that %s prints", remedy.Command("plan")))
 	})
+}
+
+// warnOfOldPartitions says that a new table lacks the partitions which a dropped one has left in its folder. It ignores
+// errors, because the run needs only the folders of its own partitions.
+func (w *writer) warnOfOldPartitions(ctx context.Context) {
+	d := w.planned
+	all, _ := w.folder.FindOldFiles(ctx, d.Location)
+	if !all.HasAnyOfWeft() || w.folder.Versioned {
+		return
+	}
+	if !d.isDynamic() {
+		own, _ := w.folder.FindOldFiles(ctx, w.locationOf(d.staticName(), nil))
+		if len(own) == len(all) {
+			return
+		}
+	}
+	w.setup.Log.Warn("the table is created anew, and gets only the partitions of this run. Its folder has the files of a dropped table",
+		"table", w.fullName(), "hint", "if the old partitions have the same columns, this adds them in Hive: MSCK REPAIR TABLE "+w.quotedName())
 }
 
 // checkFoldersOfNewPartitions refuses to add a partition that would show old rows, or change those of another partition.

@@ -89,6 +89,24 @@ func TestFilesOfADroppedTableDoNotComeBack(t *testing.T) {
 	})
 }
 
+func TestTableThatIsCreatedAgainNamesItsOldPartitions(t *testing.T) {
+	inHive3(t, func(t *testing.T, w *world) {
+		const repair = "MSCK REPAIR TABLE"
+		load := func(id, day string) rig.Ran {
+			return w.loadID("static", "overwrite", id, params{"partition": "p=" + day})
+		}
+		load("1", "a").Want(t, 0)
+		w.query("DROP TABLE `static`")
+		if got := load("2", "a"); strings.Contains(got.Stderr, repair) {
+			t.Errorf("the run has replaced the only old partition, but warns:\n%s", got.Stderr)
+		}
+		w.query("DROP TABLE `static`")
+		load("3", "b").Want(t, 0, "the table is created anew", repair)
+		w.query(repair + " `static`")
+		w.want(w.query("SELECT id FROM `static`"), "2", "3")
+	})
+}
+
 func TestRenamedTableKeepsItsRows(t *testing.T) {
 	inHive3(t, func(t *testing.T, w *world) {
 		archive := w.database + "_archive"

@@ -21,9 +21,15 @@ func (n NamedConstraint) String() string {
 	return n.Kind + " " + n.Name + " (" + strings.Join(n.Columns, ", ") + ")"
 }
 
-// OwnersConstraints returns the constraints of a table, and the foreign keys of other tables that refer to it.
+// OwnersConstraints returns the constraints of a table, and the foreign keys of other tables that refer to it. Hive 2
+// cannot list those: it fails with a NullPointerException.
 func (c *Client) OwnersConstraints(ctx context.Context, t *Table) (found []NamedConstraint, _ error) {
 	const parentColumn, childColumn, foreignName, laterName = 3, 6, 10, 6
+	const referringKey = "the referring FOREIGN KEY"
+	release, err := c.Release(ctx)
+	if err != nil {
+		return nil, err
+	}
 	request := func(database, table int16) thrift.Struct {
 		return thrift.Struct{{ID: 1, Value: thrift.Struct{{ID: database, Value: t.Database}, {ID: table, Value: t.Name}}}}
 	}
@@ -34,12 +40,15 @@ func (c *Client) OwnersConstraints(ctx context.Context, t *Table) (found []Named
 	}{
 		{"PRIMARY KEY", "get_primary_keys", request(1, 2), keyColumn, keyName},
 		{"FOREIGN KEY", "get_foreign_keys", request(3, 4), childColumn, foreignName},
-		{"the referring FOREIGN KEY", "get_foreign_keys", request(1, 2), parentColumn, foreignName},
+		{referringKey, "get_foreign_keys", request(1, 2), parentColumn, foreignName},
 		{"UNIQUE", "get_unique_constraints", t.constraintRequest(), ruleColumn, laterName},
 		{"NOT NULL", "get_not_null_constraints", t.constraintRequest(), ruleColumn, ruleName},
 		{"DEFAULT", "get_default_constraints", t.constraintRequest(), ruleColumn, laterName},
 		{"CHECK", "get_check_constraints", t.constraintRequest(), ruleColumn, laterName},
 	} {
+		if k.kind == referringKey && release < 3 {
+			continue
+		}
 		r, err := c.call(ctx, "get the constraints of "+t.String(), method{k.method, []string{metaException, noSuchObject}}, k.request)
 		if lacksMethod(err) {
 			continue
