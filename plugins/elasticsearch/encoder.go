@@ -63,7 +63,7 @@ func newEncoder(w *writer, a plugins.Attempt, x *index) (*encoder, error) {
 	}
 	e := &encoder{layout: l, config: w.config, zone: w.setup.Zone, refused: &w.refused, indices: map[string]bool{}, action: `{"` + w.config.action() + `":{`}
 	if e.updates() {
-		e.action = `{"update":{"retry_on_conflict":3,`
+		e.action = `{"update":{"` + w.client.version.retryKey() + `":3,`
 	}
 	for i, spec := range l.columns {
 		f := w.config.fieldFor(spec, a.Columns[i], x.field(spec.Name))

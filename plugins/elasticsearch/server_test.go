@@ -56,8 +56,12 @@ func serverOf(t *testing.T, version string) server {
 	t.Helper()
 	testenv.Need(t, "Elasticsearch")
 	if started[version] == nil {
+		pool := "thread_pool.write"
+		if cluster.SearchVersion(version) == cluster.Elasticsearch60 {
+			pool = "thread_pool.bulk"
+		}
 		s, err := cluster.StartSearch(context.Background(), cluster.SearchVersion(version),
-			"thread_pool.write.size=1", "thread_pool.write.queue_size=4", "http.max_content_length=2mb")
+			pool+".size=1", pool+".queue_size=4", "http.max_content_length=2mb")
 		started[version] = func() (*cluster.Search, error) { return s, err }
 	}
 	s, err := started[version]()

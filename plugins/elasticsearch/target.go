@@ -61,6 +61,9 @@ func (w *writer) expectedIndex(ctx context.Context) (*index, error) {
 		return nil, fault.Fatal(plugins.ReasonConfig, `set "dataStream": true`, "%s is a data stream", c.Index)
 	case x.dataStream == "" && c.DataStream:
 		return nil, fault.Fatal(plugins.ReasonConfig, `remove "dataStream"`, "%s is not a data stream", c.Index)
+	case x.name != c.Index && c.Replace && !w.client.version.hasWriteIndex(): // two runs could both give the alias to their index
+		return nil, fault.Fatal(plugins.ReasonConfig, "name the index "+x.name,
+			"%s is an alias, and a replace through an alias needs Elasticsearch 6.4. The server is %s", c.Index, w.client.version.name)
 	case x.name != c.Index && c.Replace && len(c.Alias) == 0:
 		return w.checkWholeAlias(ctx, c.Index)
 	case x.name != c.Index && (c.Cleanup || c.FastLoad || len(c.Alias) > 0):
@@ -105,7 +108,7 @@ func (w *writer) mappingType(x *index) string {
 	if w.config.dialect == plugins.DialectDataX {
 		return cmp.Or(x.mappingType, w.config.Type, w.config.name.prefix)
 	}
-	return cmp.Or(x.mappingType, w.config.Type, "_doc")
+	return cmp.Or(x.mappingType, w.config.Type, w.client.version.defaultType())
 }
 
 // typePath returns the mapping type as a part of a path; "" if the server has no types.

@@ -23,6 +23,25 @@ func (v *version) atLeast(major, minor int) bool {
 // hasTypes says that paths and mappings contain a mapping type.
 func (v *version) hasTypes() bool { return !v.openSearch && v.major == 6 }
 
+// hasWriteIndex says that an alias can have is_write_index.
+func (v *version) hasWriteIndex() bool { return v.openSearch || v.atLeast(6, 4) }
+
+// defaultType is the mapping type of a new index. Before 6.2 no type may begin with an underscore.
+func (v *version) defaultType() string {
+	if v.hasTypes() && v.minor < 2 {
+		return "doc"
+	}
+	return "_doc"
+}
+
+// retryKey is the key of a bulk action for the number of tries after a conflict.
+func (v *version) retryKey() string {
+	if v != nil && v.hasTypes() && v.minor == 0 {
+		return "_retry_on_conflict"
+	}
+	return "retry_on_conflict"
+}
+
 func (v *version) hasComposableTemplates() bool { return v.openSearch || v.atLeast(7, 9) }
 
 // hasPointInTime reports whether search_after in a point in time skips the documents of

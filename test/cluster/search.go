@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // searchLimit bounds the start of a node, and each request.
@@ -55,11 +57,12 @@ func startSearch(ctx context.Context, version SearchVersion, javaFlags, settings
 	if err := errors.Join(err1, err2, box.mkdirs("log", "config", "plugins"), os.Symlink(filepath.Join(kit, "modules"), box.path("modules"))); err != nil {
 		return nil, err
 	}
+	portKey := pick.If(version == Elasticsearch60, "transport.tcp.port=", "transport.port=")
 	argv := append(append(java, javaFlags...), "-Djava.io.tmpdir="+box.dir,
 		"-Dlog4j2.disable.jmx=true", "SearchNode", "path.home="+box.dir, "cluster.name=test", "node.name=node",
-		"discovery.type=single-node", "network.host=127.0.0.1", fmt.Sprint("http.port=", httpPort), fmt.Sprint("transport.port=", nodePort),
+		"discovery.type=single-node", "network.host=127.0.0.1", fmt.Sprint("http.port=", httpPort), fmt.Sprint(portKey, nodePort),
 		"cluster.routing.allocation.disk.threshold_enabled=false")
-	if version != Elasticsearch6 { // this breaker counts garbage, which the serial collector leaves for long
+	if version != Elasticsearch6 && version != Elasticsearch60 { // this breaker counts garbage, which the serial collector leaves for long
 		argv = append(argv, "indices.breaker.total.use_real_memory=false")
 	}
 	s := &Search{Version: version, Addr: fmt.Sprint("127.0.0.1:", httpPort), box: box, node: box.newProcess("search", append(argv, settings...), nil)}
@@ -75,7 +78,8 @@ func (s *Search) Start(ctx context.Context) error {
 		if err := s.node.alive(); err != nil {
 			return err
 		}
-		_, err := s.Call(ctx, "GET", "/_cluster/health?wait_for_status=yellow&wait_for_no_initializing_shards=true", "")
+		shards := pick.If(s.Version == Elasticsearch60, "", "&wait_for_no_initializing_shards=true")
+		_, err := s.Call(ctx, "GET", "/_cluster/health?wait_for_status=yellow"+shards, "")
 		return err
 	})
 }

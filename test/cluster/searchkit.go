@@ -18,13 +18,15 @@ type SearchVersion string
 
 // The versions.
 const (
-	Elasticsearch6 SearchVersion = "elasticsearch6"
-	Elasticsearch7 SearchVersion = "elasticsearch7"
-	Elasticsearch8 SearchVersion = "elasticsearch8"
-	Elasticsearch9 SearchVersion = "elasticsearch9"
-	OpenSearch1    SearchVersion = "opensearch1"
-	OpenSearch2    SearchVersion = "opensearch2"
-	OpenSearch3    SearchVersion = "opensearch3"
+	// Elasticsearch60 is the oldest release that weft supports.
+	Elasticsearch60 SearchVersion = "elasticsearch60"
+	Elasticsearch6  SearchVersion = "elasticsearch6"
+	Elasticsearch7  SearchVersion = "elasticsearch7"
+	Elasticsearch8  SearchVersion = "elasticsearch8"
+	Elasticsearch9  SearchVersion = "elasticsearch9"
+	OpenSearch1     SearchVersion = "opensearch1"
+	OpenSearch2     SearchVersion = "opensearch2"
+	OpenSearch3     SearchVersion = "opensearch3"
 )
 
 type searchRelease struct {
@@ -42,9 +44,10 @@ const java21Package = "openjdk=21.0.10"
 const withNetty = "env, List.of(org.elasticsearch.transport.Netty4Plugin.class), true"
 
 var searchReleases = map[SearchVersion]searchRelease{
-	Elasticsearch6: {product: "elasticsearch", number: "6.8.23", log4j: "2.17.1", arguments: withNetty},
-	Elasticsearch7: {product: "elasticsearch", number: "7.17.28", log4j: "2.17.1", arguments: withNetty},
-	Elasticsearch8: {product: "elasticsearch", number: "8.17.0", log4j: "2.19.0", arguments: "env", modular: true},
+	Elasticsearch60: {product: "elasticsearch", number: "6.0.1", log4j: "2.9.1", arguments: "env, List.of(org.elasticsearch.transport.Netty4Plugin.class)"},
+	Elasticsearch6:  {product: "elasticsearch", number: "6.8.23", log4j: "2.17.1", arguments: withNetty},
+	Elasticsearch7:  {product: "elasticsearch", number: "7.17.28", log4j: "2.17.1", arguments: withNetty},
+	Elasticsearch8:  {product: "elasticsearch", number: "8.17.0", log4j: "2.19.0", arguments: "env", modular: true},
 	Elasticsearch9: {product: "elasticsearch", number: "9.2.0", log4j: "2.19.0", modular: true, newJava: true, failureStore: true,
 		arguments: `env, org.elasticsearch.plugins.PluginsLoader.createPluginsLoader(
 			org.elasticsearch.plugins.PluginsLoader.loadModulesBundles(env.modulesDir()), java.util.Set.of(), Map.of())`},
