@@ -174,8 +174,15 @@ func (k *Keeper) replace(ctx context.Context) {
 	}
 }
 
-// otherRenewer is in the error of a server if a token names another renewer. Each token that Oozie gets from Hive does.
-const otherRenewer = "non-matching renewer"
+// hasOtherRenewer reports whether a server has refused a renewal because the token names another renewer. Each token that Oozie
+// gets from Hive does. Hive 1 and 2 refuse each renewal with a ticket, because they compare the whole principal with a short name.
+func hasOtherRenewer(err error) bool {
+	const ofHadoop3, ofHadoop2 = "non-matching renewer", "tries to renew a token with renewer"
+	return err != nil && (strings.Contains(err.Error(), ofHadoop3) || strings.Contains(err.Error(), ofHadoop2))
+}
+
+// unrenewedLifetime is how long a token of Hive that cannot be renewed is taken to be valid. Hive's default is a day.
+const unrenewedLifetime = time.Hour
 
 // never is longer than any run.
 const never = 100 * 365 * 24 * time.Hour
@@ -185,7 +192,7 @@ func (k *Keeper) postpone(s *issuerState, err error) {
 	pause := min(max(cmp.Or(s.interval/20, time.Duration(s.failures)*shortestPause), shortestPause), longestPause)
 	warning := "no new token: weft tries again"
 	s.failures++
-	if k.current != nil && strings.Contains(err.Error(), otherRenewer) { // the words of the NameNode
+	if k.current != nil && hasOtherRenewer(err) {
 		k.log.Info("the token lasts one renew interval, because only another user may renew it", "service", s.Name())
 		s.due = time.Now().Add(never)
 		return
@@ -234,6 +241,10 @@ func (s *issuerState) obtain(ctx context.Context, renewer string) (token.Token, 
 		return t, nil
 	}
 	until, err := s.Renew(ctx, t)
+	if s.Kind() == token.KindHiveDelegation && hasOtherRenewer(err) {
+		s.interval = unrenewedLifetime
+		return t, nil
+	}
 	if err != nil {
 		return t, err
 	}

@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
 	"testing"
 	"time"
 
@@ -26,7 +25,7 @@ const startLimit = 25 * time.Minute
 
 var (
 	hadoop    *cluster.Hadoop
-	hiveOpts  = cluster.HiveOptions{Version: cluster.Hive1, Queries: true}
+	hiveOpts  = cluster.HiveOptions{Queries: true}
 	databases cluster.Shared
 	program   = rig.Program{Points: true}
 	// running is what TestMain has to close.
@@ -87,23 +86,23 @@ func start() error {
 	return nil
 }
 
-var sharedHive = sync.OnceValues(func() (*cluster.Hive, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), startLimit)
-	defer cancel()
-	h, err := cluster.StartHive(ctx, hiveOpts)
-	if err == nil {
-		running = append(running, h)
-	}
-	return h, err
-})
+// hives has the releases that have been started. No tests run in parallel.
+var hives = map[cluster.HiveVersion]*cluster.Hive{}
 
-func hive(t *testing.T) *cluster.Hive {
+// hive returns a release of Hive. All releases share one warehouse folder, so their tables need different names.
+func hive(t *testing.T, version cluster.HiveVersion) *cluster.Hive {
 	t.Helper()
-	h, err := sharedHive()
-	if err != nil {
-		t.Fatal(err)
+	if hives[version] == nil {
+		ctx, cancel := context.WithTimeout(context.Background(), startLimit)
+		defer cancel()
+		hiveOpts.Version = version
+		h, err := cluster.StartHive(ctx, hiveOpts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		hives[version], running = h, append(running, h)
 	}
-	return h
+	return hives[version]
 }
 
 func newRig(t *testing.T) *rig.Rig {

@@ -3,6 +3,7 @@
 package oldcluster
 
 import (
+	"strings"
 	"syscall"
 	"testing"
 
@@ -15,7 +16,11 @@ const rows = 5000
 func TestMainJob(t *testing.T) {
 	r, target := newRig(t), "/data/main/orders"
 	table := r.Table(t, dataset.Wide(), rows)
-	r.Succeeded(t, r.Weft(t, "submit", table.Job(target, 2, nil).File(t), "--run-id", "main", "-o", "json"), target, rows)
+	got := r.Weft(t, "submit", table.Job(target, 2, nil).File(t), "--run-id", "main", "-o", "json")
+	r.Succeeded(t, got, target, rows)
+	if strings.Contains(got.Stderr, "WARN") {
+		t.Errorf("a good run has warned:\n%s", got.Stderr)
+	}
 	table.Equal(t, r.Folder(target))
 	r.Weft(t, "status", "main").Want(t, 0, "SUCCEEDED")
 	r.Weft(t, "list", "--all").Want(t, 0, "main")
