@@ -174,11 +174,16 @@ func (k *Keeper) replace(ctx context.Context) {
 	}
 }
 
-// hasOtherRenewer reports whether a server has refused a renewal because the token names another renewer. Each token that Oozie
-// gets from Hive does. Hive 1 and 2 refuse each renewal with a ticket, because they compare the whole principal with a short name.
-func hasOtherRenewer(err error) bool {
-	const ofHadoop3, ofHadoop2 = "non-matching renewer", "tries to renew a token with renewer"
-	return err != nil && (strings.Contains(err.Error(), ofHadoop3) || strings.Contains(err.Error(), ofHadoop2))
+// lastingRefusals are the words with which a server refuses each renewal of a token. Each token that Oozie gets from Hive
+// names another renewer. Hive 2 finds another one in each token, because it compares a whole principal with a short name.
+var lastingRefusals = []string{
+	"non-matching renewer",                            // with the libraries of Hadoop 3
+	"tries to renew a token with renewer",             // with those of Hadoop 2
+	"can be issued only with kerberos authentication", // Hive 1, if the token is the login
+}
+
+func isUnrenewable(err error) bool {
+	return err != nil && slices.ContainsFunc(lastingRefusals, func(words string) bool { return strings.Contains(err.Error(), words) })
 }
 
 // unrenewedLifetime is how long a token of Hive that cannot be renewed is taken to be valid. Hive's default is a day.
@@ -192,8 +197,8 @@ func (k *Keeper) postpone(s *issuerState, err error) {
 	pause := min(max(cmp.Or(s.interval/20, time.Duration(s.failures)*shortestPause), shortestPause), longestPause)
 	warning := "no new token: weft tries again"
 	s.failures++
-	if k.current != nil && hasOtherRenewer(err) {
-		k.log.Info("the token lasts one renew interval, because only another user may renew it", "service", s.Name())
+	if k.current != nil && isUnrenewable(err) {
+		k.log.Info("the token lasts one renew interval, because the run may not renew it", "service", s.Name())
 		s.due = time.Now().Add(never)
 		return
 	}
@@ -241,7 +246,7 @@ func (s *issuerState) obtain(ctx context.Context, renewer string) (token.Token, 
 		return t, nil
 	}
 	until, err := s.Renew(ctx, t)
-	if s.Kind() == token.KindHiveDelegation && hasOtherRenewer(err) {
+	if s.Kind() == token.KindHiveDelegation && isUnrenewable(err) {
 		s.interval = unrenewedLifetime
 		return t, nil
 	}
