@@ -71,7 +71,8 @@ func TestCellsOfOldHiveReplace(t *testing.T) { playOldHive(t, replaces) }
 func TestCellsOfOldHiveMerge(t *testing.T)   { playOldHive(t, merges) }
 
 func playOldHive(t *testing.T, isChosen func(*mode) bool) {
-	playTargets(t, withOldCluster, func(c cell) bool { return isChosen(c.mode) }, "hive", "hive-partition")
+	const needsHive4 = "sync/made by its owner: web requests" // before Hive 4, weft adds no column to a table with the owner's key
+	playTargets(t, withOldCluster, func(c cell) bool { return isChosen(c.mode) && c.name() != needsHive4 }, "hive", "hive-partition")
 }
 
 // TestMainJobOnOldYARN loads a partition of Hive 2.3 from containers, and kills the ApplicationMaster.
