@@ -54,6 +54,9 @@ func declared(op, class, text string) error {
 		e.Reason = plugins.ReasonConfig
 	case metaException:
 		e.Class, e.Reason = classOf(text)
+		if strings.Contains(text, otherSpellingText) {
+			e.Err = fmt.Errorf("%w: %s", errUnsureSpelling, text)
+		}
 	}
 	return e
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
-	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // Partition is a partition of a table.
@@ -192,7 +191,7 @@ func (c *Client) onePartition(ctx context.Context, t *Table, name string) (map[s
 		return map[string]*Partition{}, nil
 	}
 	if err != nil {
-		return nil, pick.If(strings.Contains(err.Error(), otherSpellingText), errUnsureSpelling, err)
+		return nil, err
 	}
 	if err := p.checkValues(t); err != nil {
 		return nil, err
