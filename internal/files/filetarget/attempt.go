@@ -19,6 +19,8 @@ type Attempt struct {
 	attempt plugins.Attempt
 	dir     string
 	next    int // number of the next file in dir
+	// isPrivate says that only its owner may write the parent of dir.
+	isPrivate bool
 }
 
 // OpenAttempt creates the folder of an attempt. The error has ReasonFenced if a later generation has
@@ -28,7 +30,7 @@ func (t *Target) OpenAttempt(ctx context.Context, attempt plugins.Attempt) (*Att
 		return nil, err
 	}
 	op := "open attempt " + attemptName(attempt)
-	staging, err := t.staging(ctx)
+	staging, entries, err := t.listStaging(ctx)
 	if errors.Is(err, errNotExist) {
 		return nil, filesource.Fatal(plugins.ReasonFenced, op, "", fmt.Errorf("the folder of the run is gone: %w", err))
 	}
@@ -36,9 +38,10 @@ func (t *Target) OpenAttempt(ctx context.Context, attempt plugins.Attempt) (*Att
 		return nil, filesource.Classed(op, err)
 	}
 	a := &Attempt{target: t, attempt: attempt, dir: path.Join(staging, generationName(attempt.Generation), attemptName(attempt))}
-	if err := a.CheckFence(ctx); err != nil {
+	if err := a.checkFenceIn(ctx, entries); err != nil {
 		return nil, err
 	}
+	a.isPrivate = slices.ContainsFunc(entries, func(e fsys.Info) bool { return e.Name == generationName(attempt.Generation) && isPrivate(e) })
 	if err := t.publisher().beginAttempt(ctx, a); err != nil {
 		return nil, filesource.Classed(op, err)
 	}
@@ -47,22 +50,28 @@ func (t *Target) OpenAttempt(ctx context.Context, attempt plugins.Attempt) (*Att
 
 // CheckFence fails if a later generation has fenced the attempt.
 func (a *Attempt) CheckFence(ctx context.Context) error {
-	staging := path.Dir(path.Dir(a.dir))
-	entries, err := a.target.fs.List(ctx, staging)
+	entries, err := a.target.fs.List(ctx, a.staging())
+	if isGone := a.target.store != nil && errors.Is(err, errNotExist); err != nil && !isGone {
+		return filesource.Classed("look for a fence", err)
+	}
+	return a.checkFenceIn(ctx, entries)
+}
+
+func (a *Attempt) staging() string { return path.Dir(path.Dir(a.dir)) }
+
+// checkFenceIn is CheckFence with the entries of the run's folder.
+func (a *Attempt) checkFenceIn(ctx context.Context, entries []fsys.Info) error {
 	// On an object store, a late record makes the folder of a run again that has ended.
 	isOwn := func(e fsys.Info) bool { return e.Name == adoptedList(a.attempt.Generation) }
-	if a.target.store != nil && ignoreMissing(err) == nil && !slices.ContainsFunc(entries, isOwn) {
+	if a.target.store != nil && !slices.ContainsFunc(entries, isOwn) {
 		return &plugins.Error{Class: plugins.Permanent, Reason: plugins.ReasonFenced, Op: "write attempt " + attemptName(a.attempt), Err: errors.New("the folder of the run is gone")}
-	}
-	if err != nil {
-		return filesource.Classed("look for a fence", err)
 	}
 	for _, e := range entries {
 		generation, ok := generationOf(e)
 		if !ok || generation <= a.attempt.Generation {
 			continue
 		}
-		adopted, err := a.target.adopts(ctx, staging, generation, a.attempt)
+		adopted, err := a.target.adopts(ctx, a.staging(), generation, a.attempt)
 		if err != nil {
 			return filesource.Classed("look for a fence", err)
 		}

@@ -159,12 +159,8 @@ func (t *Target) clearLeftover(ctx context.Context, next *Target, replacesAll bo
 		return err
 	}
 	hasBackup := slices.ContainsFunc(entries, func(e fsys.Info) bool { return e.Name == replacedName })
-	isOpen := slices.ContainsFunc(entries, func(e fsys.Info) bool {
-		_, isGeneration := generationOf(e)
-		return isGeneration
-	})
 	switch {
-	case isOpen:
+	case hasGeneration(entries):
 		if isOutdated, err := t.isOutdated(ctx, next, hasBackup, replacesAll); !isOutdated || err != nil {
 			return err
 		}

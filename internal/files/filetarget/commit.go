@@ -222,8 +222,12 @@ func (t *Target) Apply(ctx context.Context, op plugins.Op) error {
 }
 
 func (t *Target) applyMkdir(ctx context.Context, s step) error {
-	// out becomes the target, so it gets the target's permissions.
-	err := fsys.MkdirShared(ctx, t.fs, s.To, dirPerm&^s.Withheld)
+	var err error
+	if perm := dirPerm &^ s.Withheld; t.isInPrivateStaging(s.To) { // out becomes the target, so it gets the target's permissions
+		err = fsys.EnsureDir(ctx, t.fs, s.To, perm)
+	} else {
+		err = fsys.MkdirShared(ctx, t.fs, s.To, perm)
+	}
 	if errors.Is(err, errNotExist) && s.Unless != "" {
 		if there, lookErr := fsys.Exists(ctx, t.fs, s.Unless); there || lookErr != nil {
 			return lookErr // the commit has already ended

@@ -56,12 +56,9 @@ func (t *Target) noteCommit(ctx context.Context, op plugins.Op) error {
 	if isDue := !t.noted.IsZero() && time.Since(t.noted) > noteRenewal; !isFirst && !isDue {
 		return nil
 	}
-	staging, err := t.staging(ctx)
-	if err != nil {
+	staging, entries, err := t.listStaging(ctx)
+	if err != nil || !hasGeneration(entries) {
 		return ignoreMissing(err) // the commit has already ended
-	}
-	if hasEnded, err := t.hasEnded(ctx, staging); hasEnded || err != nil {
-		return err
 	}
 	now := time.Now()
 	note := commitNote{Folder: t.at.Name, Prefix: t.Prefix, Hash: t.hash(), Partition: t.Partition, Written: now.UTC()}
@@ -89,10 +86,15 @@ func (t *Target) noteCommit(ctx context.Context, op plugins.Op) error {
 // hasEnded reports whether the folder of a run is only left for replaced files, or for a late write of a replaced master.
 func (t *Target) hasEnded(ctx context.Context, staging string) (bool, error) {
 	entries, err := t.fs.List(ctx, staging)
-	return !slices.ContainsFunc(entries, func(e fsys.Info) bool {
+	return !hasGeneration(entries), ignoreMissing(err)
+}
+
+// hasGeneration reports whether the entries of a run's folder include the folder of a generation.
+func hasGeneration(entries []fsys.Info) bool {
+	return slices.ContainsFunc(entries, func(e fsys.Info) bool {
 		_, isGeneration := generationOf(e)
 		return isGeneration
-	}), ignoreMissing(err)
+	})
 }
 
 var _ ledger.CommitFinder = (*Target)(nil)

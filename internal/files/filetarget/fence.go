@@ -43,7 +43,11 @@ func (t *Target) Fence(ctx context.Context, generation int64, adopted []plugins.
 			return filesource.Classed(t.at.String(), err)
 		}
 	}
-	return filesource.Classed(t.at.String(), fsys.MkdirForWriters(ctx, t.fs, path.Join(staging, generationName(generation))))
+	dir := path.Join(staging, generationName(generation))
+	if t.isInPrivateStaging(dir) {
+		return filesource.Classed(t.at.String(), fsys.EnsureDir(ctx, t.fs, dir, privatePerm))
+	}
+	return filesource.Classed(t.at.String(), fsys.MkdirForWriters(ctx, t.fs, dir))
 }
 
 func (t *Target) writeAdopted(ctx context.Context, name string, adopted []plugins.Attempt) error {

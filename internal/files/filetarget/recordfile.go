@@ -62,8 +62,7 @@ func recordOfFile(name string) string {
 
 // mayHavePieces reports whether the record is in Hadoop, and in the same folder as the rows.
 func (t *Target) mayHavePieces() bool {
-	isInHadoop := t.store != nil || t.at.Scheme == "hdfs" || t.at.Scheme == "viewfs"
-	return isInHadoop && t.SyncScope == "" && t.Partition == ""
+	return (t.store != nil || t.isInHadoop()) && t.SyncScope == "" && t.Partition == ""
 }
 
 // listPieces returns the pieces of a record in their order, and the newest revision first.
@@ -121,10 +120,12 @@ func (t *Target) readRecord(ctx context.Context, name string) (string, error) {
 	if len(pieces) > 0 {
 		return joinPieces(pieces)
 	}
-	// Some file servers replace a file in two steps, and a run may have died between them.
-	others := []string{name + partSuffix}
+	var others []string
 	if !t.RecordsAreFiles {
-		others = []string{inRecordFolder(name), inRecordFolder(name) + partSuffix, name + partSuffix}
+		others = append(others, inRecordFolder(name), inRecordFolder(name)+partSuffix)
+	}
+	if !t.isInHadoop() { // some file servers replace a file in two steps, and a run may have died between them
+		others = append(others, name+partSuffix)
 	}
 	for _, other := range others {
 		if data, err = fsys.ReadFile(ctx, t.fs, other, recordLimitBytes); !errors.Is(err, errNotExist) {

@@ -56,6 +56,9 @@ func (t renamer) ownerDir(ctx context.Context) (string, error) {
 }
 
 func (t renamer) beginAttempt(ctx context.Context, a *Attempt) error {
+	if a.isPrivate {
+		return fsys.EnsureDir(ctx, t.fs, a.dir, privatePerm)
+	}
 	return fsys.MkdirForWriters(ctx, t.fs, a.dir)
 }
 

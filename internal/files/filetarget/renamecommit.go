@@ -41,10 +41,7 @@ func (t renamer) apply(ctx context.Context, do string, steps []step) error {
 
 // applyMove gives a sealed file its final name.
 func (t renamer) applyMove(ctx context.Context, s step) error {
-	info, err := t.fs.Stat(ctx, s.From)
-	if err == nil && info.Size != s.Bytes {
-		return changedError("%s has %d bytes, it was sealed with %d", s.From, info.Size, s.Bytes)
-	}
+	err := t.checkSize(ctx, s)
 	if err == nil {
 		err = t.fs.RenameNoReplace(ctx, s.From, s.To)
 	}
@@ -57,6 +54,22 @@ func (t renamer) applyMove(ctx context.Context, s step) error {
 		return err
 	}
 	return t.confirmMove(ctx, s, err)
+}
+
+// renamesInOneStep reports whether the error of a rename can be trusted without a look at its two names. A file server
+// may report the taken new name of a repeated rename, instead of the missing old one.
+func (t renamer) renamesInOneStep() bool { return fsys.IsExclusive(t.fs) && !t.isFileServer() }
+
+// checkSize compares a sealed file with its step, unless the audit of the commit plan has just done that.
+func (t renamer) checkSize(ctx context.Context, s step) error {
+	if t.hasAudited && t.renamesInOneStep() {
+		return nil
+	}
+	info, err := t.fs.Stat(ctx, s.From)
+	if err == nil && info.Size != s.Bytes {
+		return changedError("%s has %d bytes, it was sealed with %d", s.From, info.Size, s.Bytes)
+	}
+	return err
 }
 
 // confirmMove checks a move whose source was not found, or whose answer was lost. It returns nil if
@@ -164,6 +177,17 @@ func (t renamer) applySwap(ctx context.Context, s step) error {
 	filled, err := t.fs.List(ctx, s.From)
 	if len(filled) == 0 {
 		return ignoreMissing(err)
+	}
+	if len(s.Old) == 0 && t.renamesInOneStep() { // the partition is usually new, and then its folder need not be listed
+		err := t.fs.RenameNoReplace(ctx, s.From, s.To)
+		if errors.Is(err, fsys.ErrOutcomeUnknown) {
+			if waits, lookErr := fsys.Exists(ctx, t.fs, s.From); !waits && lookErr == nil {
+				return t.applyPublish(ctx, s) // it looks for the folder at its new name
+			}
+		}
+		if !errors.Is(err, errExist) && !errors.Is(err, errNotExist) {
+			return err
+		}
 	}
 	old, err := t.visible(ctx, s.To)
 	switch {

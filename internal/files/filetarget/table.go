@@ -51,9 +51,14 @@ func (t Table) Prepare(ctx context.Context) error {
 	if err := t.openFS(ctx); err != nil {
 		return err
 	}
-	err := fsys.MkdirAllShared(ctx, t.fs, t.at.Name, dirPerm)
-	if err == nil {
+	err := errNotExist // an object store does not notice a missing parent
+	if t.store == nil {
 		err = t.prepareInside(ctx)
+	}
+	if errors.Is(err, errNotExist) {
+		if err = fsys.MkdirAllShared(ctx, t.fs, t.at.Name, dirPerm); err == nil {
+			err = t.prepareInside(ctx)
+		}
 	}
 	return filesource.Classed(t.at.String(), err)
 }

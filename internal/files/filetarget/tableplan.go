@@ -108,6 +108,7 @@ func (t Table) PlanPartitions(ctx context.Context, units []plugins.Manifest, par
 	if err != nil {
 		return plan, err
 	}
+	t.hasAudited = true
 	if err := t.checkStaged(sealed, t.inside()); err != nil {
 		return plan, err
 	}

@@ -114,6 +114,10 @@ type Target struct {
 	owned ownership
 	// noted is when this value last wrote the note of its commit.
 	noted time.Time
+	// found is the folder of the run, as staging has last seen it.
+	found stagingFolder
+	// hasAudited says that this value has checked the sizes of all sealed files, for the commit plan that it has made.
+	hasAudited bool
 	// keepsReceipt is set by KeepReceipt.
 	keepsReceipt bool
 }
@@ -139,6 +143,8 @@ var (
 const (
 	dirPerm  fs.FileMode = 0o777
 	filePerm fs.FileMode = 0o666
+	// privatePerm is what fsys.MkdirForWriters gives a folder whose parent has no other writers.
+	privatePerm fs.FileMode = 0o700
 )
 
 // Names inside the folder of the run.
@@ -186,6 +192,9 @@ func (t *Target) isFileServer() bool {
 	scheme, _, _ := strings.Cut(t.Location, "://")
 	return scheme == "ftp" || scheme == "ftps" || scheme == "sftp"
 }
+
+// isInHadoop reports whether the target is in HDFS, or behind a mount table.
+func (t *Target) isInHadoop() bool { return t.at.Scheme == "hdfs" || t.at.Scheme == "viewfs" }
 
 func (t *Target) folder() string { return runFolderPrefix + t.Run }
 func (t *Target) inside() string { return path.Join(t.at.Name, t.folder()) }
@@ -237,20 +246,50 @@ func (t *Target) scope() string {
 	return t.Single.Name
 }
 
+// stagingFolder describes the folder of the run. The zero value stands for none.
+type stagingFolder struct {
+	name      string
+	isPrivate bool
+}
+
+// isPrivate reports whether only its owner may write a folder. With an ACL, the bits of the group are its mask.
+func isPrivate(dir fsys.Info) bool { return dir.Dir && dir.Perm&0o022 == 0 }
+
 // staging finds the folder of the run; fs.ErrNotExist before Prepare, and after
 // the end of the run.
 func (t *Target) staging(ctx context.Context) (string, error) {
-	var err error
-	for _, name := range t.publisher().stagingPlaces() {
-		_, err = t.fs.Stat(ctx, name)
-		if errors.Is(err, fsys.ErrNotDir) { // the target is a file
-			err = errNotExist
+	t.found = stagingFolder{}
+	return t.tryStagingPlaces(func(name string) error {
+		info, err := t.fs.Stat(ctx, name)
+		if err == nil {
+			t.found = stagingFolder{name: name, isPrivate: isPrivate(info)}
 		}
-		if !errors.Is(err, errNotExist) {
+		return err
+	})
+}
+
+// listStaging is staging for a caller that needs the entries of the folder.
+func (t *Target) listStaging(ctx context.Context) (staging string, entries []fsys.Info, err error) {
+	staging, err = t.tryStagingPlaces(func(name string) (err error) {
+		entries, err = t.fs.List(ctx, name)
+		return err
+	})
+	return staging, entries, err
+}
+
+// tryStagingPlaces returns the first place at which look finds the folder of the run.
+func (t *Target) tryStagingPlaces(look func(name string) error) (string, error) {
+	for _, name := range t.publisher().stagingPlaces() {
+		if err := look(name); !errors.Is(err, errNotExist) && !errors.Is(err, fsys.ErrNotDir) { // the target may be a file
 			return name, err
 		}
 	}
-	return "", err
+	return "", errNotExist
+}
+
+// isInPrivateStaging reports whether a new folder needs no rights for other users, because they may not write its parent.
+func (t *Target) isInPrivateStaging(dir string) bool {
+	return t.found.isPrivate && t.found.name == path.Dir(dir)
 }
 
 func generationName(generation int64) string { return fmt.Sprintf("g%d", generation) }
