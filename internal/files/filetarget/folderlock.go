@@ -74,16 +74,18 @@ func (t *Target) own(ctx context.Context) error {
 // errLockMoved means that the target was created or removed while it was being locked.
 var errLockMoved = errors.New("the target has appeared or disappeared")
 
+// take tries once to get the lock. A lock inside the target needs no look at the target, because it shows that this exists.
 func (t *Target) take(ctx context.Context) error {
+	if err := t.takeIn(ctx, path.Join(t.at.Name, ownerName)); !errors.Is(err, errNotExist) {
+		return err
+	}
 	dir, err := t.publisher().ownerDir(ctx)
+	if err == nil {
+		err = t.takeIn(ctx, dir)
+	}
 	if err != nil {
 		return err
 	}
-	h, err := hold.Take(ctx, t.fs, dir, hold.Owner{Run: t.Run})
-	if err != nil {
-		return err
-	}
-	t.owned = ownership{hold: h, dir: dir, looked: time.Now()}
 	now, err := t.publisher().ownerDir(ctx)
 	if err == nil && now != dir {
 		err = errLockMoved
@@ -92,6 +94,14 @@ func (t *Target) take(ctx context.Context) error {
 		return errors.Join(err, t.disown(ctx))
 	}
 	return nil
+}
+
+func (t *Target) takeIn(ctx context.Context, dir string) error {
+	h, err := hold.Take(ctx, t.fs, dir, hold.Owner{Run: t.Run})
+	if err == nil {
+		t.owned = ownership{hold: h, dir: dir, looked: time.Now()}
+	}
+	return err
 }
 
 // checkOwner fails if another run has taken the lock. That happens if this process was paused for a
@@ -126,18 +136,8 @@ func (t *Target) disown(ctx context.Context) error {
 	}
 	owned := t.owned
 	t.owned = ownership{}
-	if err := owned.hold.Release(ctx); err != nil {
+	if err := owned.hold.Remove(ctx); err != nil {
 		return err
 	}
-	entries, err := t.fs.List(ctx, owned.dir)
-	if err != nil {
-		return ignoreMissing(err)
-	}
-	if len(entries) == 1 && hold.MarksFree(entries[0].Name) { // any other file belongs to the next owner
-		err = t.fs.Remove(ctx, path.Join(owned.dir, entries[0].Name))
-	}
-	if err == nil {
-		err = t.removeIfEmpty(ctx, owned.dir)
-	}
-	return ignoreMissing(err)
+	return ignoreMissing(t.removeIfEmpty(ctx, owned.dir)) // any file in it belongs to the next owner
 }

@@ -338,9 +338,17 @@ func (h *Hold) Check(ctx context.Context) error {
 func (h *Hold) Lost() <-chan struct{} { return h.lost }
 
 // Release ends the ownership. It may be called twice, and after a takeover.
-func (h *Hold) Release(ctx context.Context) error {
+func (h *Hold) Release(ctx context.Context) error { return h.end(ctx, h.markFree) }
+
+// Remove is Release for a caller that then removes the folder. It leaves no file, so the numbers of the owners begin again.
+func (h *Hold) Remove(ctx context.Context) error {
+	return h.end(ctx, func(ctx context.Context) error { return h.f.Remove(ctx, path.Join(h.dir, owners.Name(h.number))) })
+}
+
+// end ends the ownership by a function that returns fs.ErrNotExist after a takeover.
+func (h *Hold) end(ctx context.Context, free func(context.Context) error) error {
 	h.stopHeartbeat()
-	err := h.markFree(ctx)
+	err := free(ctx)
 	if h.hasBeaten.Load() && (err == nil || errors.Is(err, fs.ErrNotExist)) {
 		err = h.f.Remove(ctx, path.Join(h.dir, beats.Name(h.number)))
 	}
@@ -387,10 +395,4 @@ func (h *Hold) unlock() error {
 	err := h.lock.Close()
 	h.lock = nil
 	return err
-}
-
-// MarksFree reports whether a file of an ownership folder says that its owner has released it.
-func MarksFree(name string) bool {
-	_, ok := released.Number(name)
-	return ok
 }
