@@ -98,7 +98,7 @@ func (w *writer) clearRowCounts(ctx context.Context, client *metastore.Client, t
 			lost = append(lost, e.Name)
 		}
 	}
-	if err := w.checkFoldersOfNewPartitions(ctx, lost); err != nil {
+	if _, err := w.checkFoldersOfNewPartitions(ctx, lost); err != nil {
 		return err
 	}
 	if err := clearTableRowCount(ctx, client, t); err != nil {
@@ -209,8 +209,10 @@ func (w *writer) addMissing(ctx context.Context, client *metastore.Client, t *me
 	if missing == nil {
 		return nil
 	}
-	if _, err := w.correct(ctx, counted); err != nil {
-		return err
+	if !w.hasPlannedCommit { // else it has just seen the folders, and storeCorrections finds what others have added since
+		if _, err := w.correct(ctx, counted); err != nil {
+			return err
+		}
 	}
 	added, err := client.EnsurePartitions(ctx, t, missing...)
 	if err != nil {

@@ -96,10 +96,11 @@ func (w *writer) previewCommit(ctx context.Context) (filetarget.Change, error) {
 			return filetarget.Change{}, err
 		}
 	}
-	if err := w.previewNewPartition(ctx, name, stored); err != nil {
+	isMissing, err := w.previewNewPartition(ctx, name, stored)
+	if err != nil {
 		return filetarget.Change{}, err
 	}
-	change, err := w.folder.Preview(ctx, filetarget.Partition{Name: name, Location: w.locationOf(name, stored), IsLoaded: true})
+	change, err := w.folder.Preview(ctx, filetarget.Partition{Name: name, Location: w.locationOf(name, stored), IsLoaded: true, IsMissing: isMissing})
 	if err != nil {
 		return change, err
 	}
@@ -115,16 +116,17 @@ func (w *writer) isNewPartitionOfPlannedTable(ctx context.Context) bool {
 
 // previewNewPartition checks the folder of a partition that is not stored. Without its plan, a run cannot know the files of
 // its own stopped commit. So it leaves the check to Prepare if it has begun before.
-func (w *writer) previewNewPartition(ctx context.Context, name string, stored map[string]*metastore.Partition) error {
+func (w *writer) previewNewPartition(ctx context.Context, name string, stored map[string]*metastore.Partition) (isMissing bool, _ error) {
 	if stored[name] != nil {
-		return nil
+		return false, nil
 	}
 	if w.setup.Planned.IsZero() && !w.planned.IsNew {
 		if hasBegun, err := w.folder.HasRunFolder(ctx); hasBegun || err != nil {
-			return err
+			return false, err
 		}
 	}
-	return w.checkFoldersOfNewPartitions(ctx, []string{name})
+	missing, err := w.checkFoldersOfNewPartitions(ctx, []string{name})
+	return missing[name], err
 }
 
 // locationOf returns the folder of a partition, which may be a new one.
@@ -245,12 +247,14 @@ func (w *writer) planFiles(ctx context.Context, units []plugins.Manifest, loaded
 	names := slices.AppendSeq(slices.Collect(maps.Keys(loaded)), maps.Keys(stored))
 	slices.Sort(names)
 	added := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return stored[name] != nil })
-	if err := w.checkFoldersOfNewPartitions(ctx, added); err != nil {
+	isMissing, err := w.checkFoldersOfNewPartitions(ctx, added)
+	if err != nil {
 		return nil, err
 	}
 	var partitions []filetarget.Partition
 	for _, name := range slices.Compact(names) {
-		partitions = append(partitions, filetarget.Partition{Name: name, Location: w.locationOf(name, stored), IsLoaded: loaded[name]})
+		partitions = append(partitions, filetarget.Partition{Name: name, Location: w.locationOf(name, stored), IsLoaded: loaded[name],
+			IsMissing: isMissing[name]})
 	}
 	plan, err := w.folder.PlanPartitions(ctx, units, partitions)
 	if err != nil {

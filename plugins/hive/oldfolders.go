@@ -109,22 +109,27 @@ func (w *writer) warnOfOldPartitions(ctx context.Context) {
 }
 
 // checkFoldersOfNewPartitions refuses to add a partition that would show old rows, or change those of another partition.
-// A switch gives each partition a new folder.
-func (w *writer) checkFoldersOfNewPartitions(ctx context.Context, names []string) error {
+// It returns the partitions that it has found without a folder. A switch gives each partition a new folder.
+func (w *writer) checkFoldersOfNewPartitions(ctx context.Context, names []string) (isMissing map[string]bool, err error) {
 	if w.folder.Versioned || len(w.planned.Keys) == 0 {
-		return nil
+		return nil, nil
 	}
-	found := map[string]filetarget.OldFiles{}
+	isMissing, found := map[string]bool{}, map[string]filetarget.OldFiles{}
 	for _, name := range names {
 		folder := w.locationOf(name, nil)
-		exists, _, err := w.folder.Look(ctx, folder)
-		if exists && err == nil {
-			found[name], err = w.folder.FindOldFiles(ctx, folder)
+		if w.folder.IsMissing(ctx, folder) {
+			isMissing[name] = true
+			continue
 		}
-		if err != nil {
-			return err
+		if found[name], err = w.folder.FindOldFiles(ctx, folder); err != nil {
+			return nil, err
 		}
 	}
+	return isMissing, w.checkOldFolders(ctx, found)
+}
+
+// checkOldFolders checks the new partitions whose folders exist. found has their files by the names of the partitions.
+func (w *writer) checkOldFolders(ctx context.Context, found map[string]filetarget.OldFiles) error {
 	if len(found) == 0 {
 		return nil
 	}

@@ -120,7 +120,7 @@ func (t renamer) inspect(ctx context.Context, s *partitionState, getsFiles bool)
 	}
 	switch {
 	case t.Versioned: // the old folder stays as it is
-	case s.isWhole && s.Replaces:
+	case s.isWhole && s.Replaces, s.IsLoaded && !s.exists:
 		return mayWrite(ctx, t.fs, path.Dir(s.dir))
 	case s.IsLoaded || s.Replaces:
 		return mayWrite(ctx, t.fs, s.dir)

@@ -36,6 +36,8 @@ type Partition struct {
 	// IsLoaded says that the Mode applies. Other partitions only lose the files of earlier runs
 	// with this id.
 	IsLoaded bool
+	// IsMissing says that the caller has just found no folder at Location, so that it is not listed again.
+	IsMissing bool
 }
 
 // Content is the size of what a query reads in a folder.

@@ -34,6 +34,15 @@ func (t Table) Look(ctx context.Context, location string) (exists, isFilled bool
 	return true, len(entries) > 0, filesource.Classed("list "+location, err)
 }
 
+// IsMissing reports whether nothing has the name of a location. It is false after an error, which the next call meets too.
+func (t Table) IsMissing(ctx context.Context, location string) bool {
+	dir, err := t.nameOf(ctx, location)
+	if err == nil {
+		_, err = t.fs.List(ctx, dir)
+	}
+	return errors.Is(err, errNotExist)
+}
+
 // FindOldFiles lists the visible files below a location that are not empty. It leaves out those of this run, and those
 // of earlier runs with its id that the commit replaces.
 func (t Table) FindOldFiles(ctx context.Context, location string) (OldFiles, error) {

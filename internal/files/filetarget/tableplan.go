@@ -69,9 +69,12 @@ func (t Table) inspectPartition(ctx context.Context, p Partition, getsFiles bool
 	if s.dir, err = t.nameOf(ctx, p.Location); err != nil {
 		return s, err
 	}
-	entries, err := t.visible(ctx, s.dir)
-	if s.exists = err == nil; ignoreMissing(err) != nil {
-		return s, err
+	var entries []fsys.Info
+	if !p.IsMissing {
+		entries, err = t.visible(ctx, s.dir)
+		if s.exists = err == nil; ignoreMissing(err) != nil {
+			return s, err
+		}
 	}
 	overwrites := p.IsLoaded && t.Mode == Overwrite
 	for _, e := range entries {
