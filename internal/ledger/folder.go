@@ -162,17 +162,23 @@ func (f Folder) removeOlder(ctx context.Context, files textFiles, entries []fsys
 // Exists reports whether the folder has any content, or is closed to the account. It is false if the account cannot even
 // tell whether the folder is there.
 func (f Folder) Exists(ctx context.Context) (bool, error) {
+	exists, _, err := f.Look(ctx)
+	return exists, err
+}
+
+// Look is Exists, and also returns the entries of the folder if it could list them.
+func (f Folder) Look(ctx context.Context) (exists bool, entries []fsys.Info, _ error) {
 	entries, err := f.list(ctx, f.Dir)
 	if errors.Is(err, fs.ErrPermission) {
 		_, err = f.FS.Stat(ctx, f.Dir)
 		if err == nil {
-			return true, nil
+			return true, nil, nil
 		}
 	}
 	if IsLasting(err) || errors.Is(err, fs.ErrNotExist) {
-		return false, nil
+		return false, nil, nil
 	}
-	return slices.ContainsFunc(entries, func(e fsys.Info) bool { return !strings.HasPrefix(e.Name, fsys.CheckPrefix) }), err
+	return slices.ContainsFunc(entries, func(e fsys.Info) bool { return !strings.HasPrefix(e.Name, fsys.CheckPrefix) }), entries, err
 }
 
 // CheckStore returns ErrUnusable if the folder is on an object store that cannot keep a ledger. That needs conditional writes,

@@ -58,9 +58,16 @@ func (f *TableFolder) filesIn(texts, name string) textFiles {
 }
 
 // readLayout also updates f.texts.
-func (f *TableFolder) readLayout(ctx context.Context) (found layout, _ error) {
+func (f *TableFolder) readLayout(ctx context.Context) (layout, error) {
+	return f.readLayoutFrom(ctx, nil)
+}
+
+// readLayoutFrom is readLayout with the entries of f.Dir. It lists them if they are nil.
+func (f *TableFolder) readLayoutFrom(ctx context.Context, entries []fsys.Info) (found layout, err error) {
 	f.texts = ""
-	entries, err := f.list(ctx, f.Dir)
+	if entries == nil {
+		entries, err = f.list(ctx, f.Dir)
+	}
 	if len(entries) == 0 {
 		return found, err
 	}
@@ -95,18 +102,23 @@ func (f *TableFolder) readLayout(ctx context.Context) (found layout, _ error) {
 
 // Get implements Store.
 func (f *TableFolder) Get(ctx context.Context, name string) (string, int64, error) {
-	text, revision, err := f.get(ctx, name)
+	return f.GetListed(ctx, name, nil)
+}
+
+// GetListed is Get for a caller that has just got the entries of the folder from Look. They may be nil.
+func (f *TableFolder) GetListed(ctx context.Context, name string, entries []fsys.Info) (string, int64, error) {
+	text, revision, err := f.get(ctx, name, entries)
 	return text, revision, f.Explain(ctx, "read", err)
 }
 
-func (f *TableFolder) get(ctx context.Context, name string) (text string, revision int64, err error) {
+func (f *TableFolder) get(ctx context.Context, name string, entries []fsys.Info) (text string, revision int64, err error) {
 	if f.texts != "" {
 		text, revision, err = f.read(ctx, f.filesIn(f.texts, name))
 		if revision > 0 || err != nil || name != headName { // without a head, somebody may have deleted the ledger
 			return text, revision, err
 		}
 	}
-	found, err := f.readLayout(ctx)
+	found, err := f.readLayoutFrom(ctx, entries)
 	if err == nil && len(found.released) > 0 { // a move writes the new file before it removes the old one
 		if text, revision, err = f.read(ctx, f.releasedFilesOf(name)); err == nil {
 			found, err = f.readLayout(ctx)

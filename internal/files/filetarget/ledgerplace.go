@@ -38,19 +38,20 @@ func (p *ledgerPlace) Place() string { return cmp.Or(p.found, p.beside).Place() 
 
 // Get implements ledger.Store. It returns ledger.ErrUnusable if there is no ledger, and this account cannot create one.
 func (p *ledgerPlace) Get(ctx context.Context, name string) (string, int64, error) {
-	if err := p.find(ctx); err != nil {
+	entries, err := p.find(ctx)
+	if err != nil {
 		return "", 0, err
 	}
 	if p.found == nil {
 		_, err := p.freePlaces(ctx)
 		return "", 0, err
 	}
-	return p.found.Get(ctx, name)
+	return p.found.GetListed(ctx, name, entries)
 }
 
 // Put implements ledger.Store.
 func (p *ledgerPlace) Put(ctx context.Context, name, text string, revision int64) error {
-	if err := p.find(ctx); err != nil {
+	if _, err := p.find(ctx); err != nil {
 		return err
 	}
 	if p.found == nil && revision > 0 {
@@ -72,44 +73,44 @@ func (p *ledgerPlace) Put(ctx context.Context, name, text string, revision int64
 	return err
 }
 
-// find sets p.found, and gives that ledger the rights of its table.
-func (p *ledgerPlace) find(ctx context.Context) (err error) {
+// find sets p.found, and gives that ledger the rights of its table. If it has listed the ledger, it returns the entries.
+func (p *ledgerPlace) find(ctx context.Context) (entries []fsys.Info, _ error) {
 	if p.found != nil {
-		return nil
+		return nil, nil
 	}
-	isInside, err := p.exists(ctx, p.inside)
+	isInside, inside, err := p.look(ctx, p.inside)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := p.lookForStranger(ctx, isInside); err != nil {
-		return filesource.Classed("open the ledger", err)
+		return nil, filesource.Classed("open the ledger", err)
 	}
-	isBeside, err := p.exists(ctx, p.beside)
+	isBeside, beside, err := p.look(ctx, p.beside)
 	switch {
 	case err != nil:
-		return err
+		return nil, err
 	case isBeside && isInside:
-		return fault.Fatal(plugins.ReasonExists,
+		return nil, fault.Fatal(plugins.ReasonExists,
 			"remove the one that does not describe the rows of the table. If both do, remove the first, and repeat none of its run ids",
 			"the table has two ledgers, and each lacks the loads of the other: %s and %s", p.beside.Location(), p.inside.Location())
 	case isBeside:
-		p.found = p.beside
+		p.found, entries = p.beside, beside
 	case isInside:
-		p.found = p.inside
+		p.found, entries = p.inside, inside
 	default:
-		return nil
+		return nil, nil
 	}
 	p.adjusted = p.found.FollowTable(ctx)
-	return nil
+	return entries, nil
 }
 
-// exists looks at one of the two places. f may be nil.
-func (p *ledgerPlace) exists(ctx context.Context, f *ledger.TableFolder) (bool, error) {
+// look calls Look for one of the two places. f may be nil.
+func (p *ledgerPlace) look(ctx context.Context, f *ledger.TableFolder) (exists bool, entries []fsys.Info, _ error) {
 	if f == nil || f == p.beside && p.whyNotBeside() != nil {
-		return false, nil
+		return false, nil, nil
 	}
-	exists, err := f.Exists(ctx)
-	return exists, filesource.Classed("open the ledger", err)
+	exists, entries, err := f.Look(ctx)
+	return exists, entries, filesource.Classed("open the ledger", err)
 }
 
 // whyNotBeside returns nil if the place beside the table counts.
@@ -191,7 +192,7 @@ func (p *ledgerPlace) keepUnlessSecond(ctx context.Context, created *ledger.Tabl
 	if created == other {
 		other = p.inside
 	}
-	isSecond, err := p.exists(ctx, other)
+	isSecond, _, err := p.look(ctx, other)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 
 // tryWrite implements ledger.Home.TryWrite. Only an object store must be tried, because a file system shows its rights.
 func (p *ledgerPlace) tryWrite(ctx context.Context) error {
-	if err := p.find(ctx); err != nil || p.found != nil {
+	if _, err := p.find(ctx); err != nil || p.found != nil {
 		return err
 	}
 	places, err := p.freePlaces(ctx)
