@@ -108,10 +108,12 @@ func (r *Run) keptOrNewPlan(ctx context.Context) (*job.Plan, error) {
 }
 
 // datePlan gives a plan the id and the time of this run.
-func (r *Run) datePlan(ctx context.Context, p *job.Plan) error {
-	_, submission, err := r.Folder.NewestSubmission(ctx)
-	if err != nil {
-		return err
+func (r *Run) datePlan(ctx context.Context, p *job.Plan) (err error) {
+	var submission *checkpoint.Submission
+	if !r.hasNewFolder {
+		if _, submission, err = r.Folder.NewestSubmission(ctx); err != nil {
+			return err
+		}
 	}
 	p.Run, p.Earlier, p.Created = r.ID, submission.Next().Earlier, time.Now().UTC()
 	if earlier := r.o.Handover.earlier; earlier != nil { // it includes those of the submission

@@ -67,6 +67,9 @@ func (r *Run) positionOptions() increment.Options {
 // claimRows fails if another run of the job is moving the same rows, or has moved them since
 // this run was planned. A commit that has begun is still completed.
 func (r *Run) claimRows(ctx context.Context) error {
+	if r.plan.SourceKey == "" && r.plan.Until == "" { // the job has no position
+		return nil
+	}
 	if _, err := r.Folder.Commit(ctx); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

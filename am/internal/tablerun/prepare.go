@@ -192,7 +192,8 @@ func (r *Run) prepareTarget(ctx context.Context, target plugins.Committer, state
 // loadPlan loads the run's plan, or makes and stores it. It fails if the journal does not
 // match the plan, because a new plan could duplicate or lose rows.
 func (r *Run) loadPlan(ctx context.Context, state *checkpoint.State) error {
-	stored, splits, err := r.Folder.PackedPlan(ctx)
+	r.hasNewFolder = state.IsNew
+	stored, splits, err := r.storedPlan(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
 		if state.Prepared || state.Committing || len(state.Splits) > 0 {
 			return fmt.Errorf("load plan: %w: the plan is missing, but the journal has records", checkpoint.ErrCorrupt)
@@ -217,6 +218,15 @@ func (r *Run) loadPlan(ctx context.Context, state *checkpoint.State) error {
 	}
 	r.plan, r.splits = stored, splits
 	return nil
+}
+
+// storedPlan returns the plan of an earlier generation; fs.ErrNotExist if there is none. If a successor has stored one in a
+// new folder since, storePlan finds it.
+func (r *Run) storedPlan(ctx context.Context) (*job.Plan, *checkpoint.Splits, error) {
+	if r.hasNewFolder {
+		return nil, nil, fs.ErrNotExist
+	}
+	return r.Folder.PackedPlan(ctx)
 }
 
 // StorePlan makes and stores the plan, unless the folder has one. It moves no rows, and a later Run continues.

@@ -95,6 +95,7 @@ type Run struct {
 	held         *HeldPosition        // nil unless the run is incremental
 	load         *load                // nil if the run has no entry in a ledger
 	earlierLoad  *job.EarlierLoad     // nil unless the target has the rows of the run already
+	hasNewFolder bool                 // see checkpoint.State.IsNew
 	hasMadePlan  bool                 // this master has stored the plan
 	isResumed    bool                 // an earlier master has prepared the target for this plan
 	// snapshotHolder is nil unless the splits of the table share a snapshot of their own.

@@ -32,7 +32,10 @@ type fileJournal struct {
 //	recover the leases in it          nor write into the one it has open
 //	read fenced-*                     the journals can no longer change
 //	mkdir live-<n>
-func (j *fileJournal) open(ctx context.Context) (*State, error) {
+func (j *fileJournal) open(ctx context.Context, isNew bool) (*State, error) {
+	if isNew {
+		return &State{Splits: map[int]*SplitState{}}, j.makeDir(ctx)
+	}
 	if j.generation > 1 {
 		if err := j.fence(ctx); err != nil {
 			return nil, err

@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -45,11 +46,18 @@ func Open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 // open gives the journal the next generation.
 func (j *Journal) open(ctx context.Context, owner string) (*State, error) {
 	f := j.folder
-	if err := f.checkUsable(ctx); err != nil {
+	if err := f.CheckFormat(ctx); err != nil {
 		return nil, err
 	}
+	entries, err := f.listForClaim(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(entries, func(e fsys.Info) bool { return e.Name == scratchName }) {
+		return nil, f.halfwayError()
+	}
 	for isUsedUp := true; isUsedUp; {
-		generation, err := claim(ctx, f, owner, max(j.generation, j.skipped))
+		generation, err := claimAfter(ctx, f, owner, cmp.Or(max(j.generation, j.skipped), generations.Newest(entries)))
 		if err != nil {
 			return nil, err
 		}
@@ -59,12 +67,13 @@ func (j *Journal) open(ctx context.Context, owner string) (*State, error) {
 		}
 	}
 	store := f.journalStore(j.generation)
-	state, err := store.open(ctx)
+	isNew := j.generation == 1 && f.isUnusedTable(entries)
+	state, err := store.open(ctx, isNew)
 	// The files of a successor can look like damage, so a replacement comes before any other error.
 	if err := cmp.Or(f.checkNewest(ctx, j.generation), err); err != nil {
 		return nil, err
 	}
-	state.Generations = j.generation
+	state.Generations, state.IsNew = j.generation, isNew
 	j.store, j.first, j.log, j.imageIn, j.hasPredecessors = store, 0, state.log.clone(), compactAfter, false
 	return state, nil
 }
@@ -81,25 +90,38 @@ func (f Folder) checkNewest(ctx context.Context, generation int64) error {
 	return nil
 }
 
-// claim claims the next generation. It returns ErrFenced if another master was faster. own is the generation that the
-// caller has already, or 0. No other master must have come after that.
-func claim(ctx context.Context, f Folder, owner string, own int64) (int64, error) {
-	_, isTable := f.Parent()
-	if !isTable { // the parent of a table has checked the store
+// listForClaim checks that the store can keep two claims apart, and returns the entries of the folder.
+func (f Folder) listForClaim(ctx context.Context) ([]fsys.Info, error) {
+	if _, isTable := f.Parent(); !isTable { // the parent of a table has checked the store
 		if err := f.CheckStore(ctx); err != nil {
-			return 0, err
+			return nil, err
 		}
 	}
-	newest, err := newestGeneration(ctx, f)
+	entries, err := f.FS.List(ctx, f.Dir)
+	if err != nil {
+		return nil, fmt.Errorf("look for generations: %w", err)
+	}
+	return entries, nil
+}
+
+// claim claims the next generation. It returns ErrFenced if another master was faster.
+func claim(ctx context.Context, f Folder, owner string) (int64, error) {
+	entries, err := f.listForClaim(ctx)
 	if err != nil {
 		return 0, err
 	}
-	generation := cmp.Or(own, newest) + 1
+	return claimAfter(ctx, f, owner, generations.Newest(entries))
+}
+
+// claimAfter is claim for a caller that knows the last generation. No other master must have come after that.
+func claimAfter(ctx context.Context, f Folder, owner string, last int64) (int64, error) {
+	_, isTable := f.Parent()
+	generation := last + 1
 	text := fmt.Sprintf("{\"owner\": %q, \"claimed\": %q, \"token\": %q}\n", owner, time.Now().UTC().Format(time.RFC3339), rand.Text())
 	if isTable && !f.IsOnObjectStore() { // the claim of the parent names the owner, and an empty file needs no block of HDFS
 		text = ""
 	}
-	err = generations.Claim(ctx, f.FS, f.Dir, generation, []byte(text), filePerm)
+	err := generations.Claim(ctx, f.FS, f.Dir, generation, []byte(text), filePerm)
 	if errors.Is(err, fs.ErrExist) {
 		return 0, fmt.Errorf("claim generation %d: %w", generation, ErrFenced)
 	}

@@ -26,8 +26,8 @@ const maxWriteTries = 3
 type journalStore interface {
 	// fence stops all earlier generations from writing. It works on a corrupt journal, too.
 	fence(ctx context.Context) error
-	// open fences, loads the state, and prepares for write.
-	open(ctx context.Context) (*State, error)
+	// open fences, loads the state, and prepares for write. isNew says that the folder had no journal before the claim.
+	open(ctx context.Context, isNew bool) (*State, error)
 	// write stores a batch of records durably.
 	write(ctx context.Context, data []byte) error
 	// putImage stores all records that write has confirmed, and removes what they replace.

@@ -50,6 +50,8 @@ type Failed struct {
 type State struct {
 	// Generations counts the ApplicationMasters of the run, including this one.
 	Generations int64
+	// IsNew says that Open has found the folder of a table unused. It had no plan, no journal and no submission.
+	IsNew bool
 	// Splits holds the splits that appear in the journal, by id. In a large run it lacks most of those that are
 	// done, so use Split and KnownSplits.
 	Splits map[int]*SplitState

@@ -92,7 +92,7 @@ func (j *objectJournal) fenceAfter(ctx context.Context, last int64) error {
 	}
 }
 
-func (j *objectJournal) open(ctx context.Context) (*State, error) {
+func (j *objectJournal) open(ctx context.Context, _ bool) (*State, error) {
 	// A restart that has not seen this generation's claim has put its marker by now, or has ended.
 	if err := j.folder.refuseHalfway(ctx); err != nil {
 		return nil, err

@@ -118,7 +118,11 @@ func (f Folder) PutPackedPlan(ctx context.Context, p *job.Plan, splits *Splits) 
 			data, separator = append(append(data, separator...), line[:len(line)-1]...), ",\n"
 		}
 	}
-	return fsys.WriteFileOnce(ctx, f.FS, path.Join(f.Dir, planName), append(data, "\n"+splitsEnd+"\n"...), filePerm)
+	name, data := path.Join(f.Dir, planName), append(data, "\n"+splitsEnd+"\n"...)
+	if f.IsOnObjectStore() {
+		return fsys.WriteFileOnce(ctx, f.FS, name, data, filePerm)
+	}
+	return fsys.WriteAndRename(ctx, f.FS, name, data, filePerm, f.FS.RenameNoReplace) // the caller has just found no plan
 }
 
 // Plan returns the run's plan; fs.ErrNotExist if there is none yet.

@@ -41,10 +41,12 @@ func (f Folder) checkUsable(ctx context.Context) error {
 func (f Folder) refuseHalfway(ctx context.Context) error {
 	_, err := f.FS.Stat(ctx, path.Join(f.Dir, scratchName))
 	if err == nil {
-		return fmt.Errorf("run folder %s: %w", f.Dir, ErrHalfway)
+		return f.halfwayError()
 	}
 	return ignoreAbsent(err)
 }
+
+func (f Folder) halfwayError() error { return fmt.Errorf("run folder %s: %w", f.Dir, ErrHalfway) }
 
 // journals lists the journals whose folders are of one of the kinds, oldest first. A
 // journal is created before the plan, so a plan without one is an error.

@@ -52,7 +52,7 @@ func (j *Journal) StartAfter(ctx context.Context, generation int64) error {
 		return err
 	}
 	for j.skipped = j.generation; j.skipped < generation; j.skipped++ {
-		if _, err := claim(ctx, j.folder, "skipped", j.skipped); err != nil {
+		if _, err := claimAfter(ctx, j.folder, "skipped", j.skipped); err != nil {
 			return err
 		}
 	}

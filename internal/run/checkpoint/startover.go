@@ -81,7 +81,7 @@ func restart(ctx context.Context, f Folder, owner string, allowed func(context.C
 	if err := allowed(ctx); err != nil {
 		return "", err
 	}
-	generation, err := claim(ctx, f, owner, 0)
+	generation, err := claim(ctx, f, owner)
 	if err != nil {
 		return "", err
 	}

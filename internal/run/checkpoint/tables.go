@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -72,12 +73,16 @@ func (f Folder) CreateForTable(ctx context.Context, t *job.Table) error {
 	if f.IsOnObjectStore() { // it needs no folders
 		return f.put(ctx, tableName, t)
 	}
-	for _, dir := range []string{f.Dir, f.DirtyDir()} {
-		if err := fsys.EnsureDir(ctx, f.FS, dir, dirPerm); err != nil {
-			return fmt.Errorf("create run folder: %w", err)
-		}
+	if err := fsys.EnsureDir(ctx, f.FS, f.Dir, dirPerm); err != nil {
+		return fmt.Errorf("create run folder: %w", err)
 	}
 	return f.put(ctx, tableName, t)
+}
+
+// isUnusedTable reports whether the folder is that of a table, and its entries are only those of CreateForTable.
+func (f Folder) isUnusedTable(entries []fsys.Info) bool {
+	_, isTable := f.Parent()
+	return isTable && !slices.ContainsFunc(entries, func(e fsys.Info) bool { return e.Name != tableName })
 }
 
 // StoredTable returns the table of a table's run; fs.ErrNotExist if it has not begun.

@@ -101,6 +101,9 @@ func (f *Files) Add(ctx context.Context, r Row) error {
 func (f *Files) open(ctx context.Context, unit int) error {
 	name := Name(f.attempt, unit)
 	file, err := f.fs.CreateExclusive(ctx, path.Join(f.dir, name), 0o600)
+	if errors.Is(err, fs.ErrNotExist) && fsys.EnsureDir(ctx, f.fs, f.dir, 0o700) == nil { // a table gets the folder with its first dirty row
+		file, err = f.fs.CreateExclusive(ctx, path.Join(f.dir, name), 0o600)
+	}
 	if err != nil {
 		return fmt.Errorf("create dirty file: %w", err)
 	}
