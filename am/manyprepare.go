@@ -39,6 +39,9 @@ func (l *manyTables) findTables(ctx context.Context) (_ *tableList, err error) {
 	if err := l.m.admit(ctx, t.list.Tables); err != nil {
 		return nil, err
 	}
+	if err := l.m.folder.AllowTableRuns(ctx); err != nil {
+		return nil, err
+	}
 	l.chooseRecordingTable(t.list.Tables)
 	l.writerOf = l.m.o.Spec.WritersBySource(l.m.o.Registry, t.list.Tables)
 	if err := l.findUnfinished(ctx, t); err != nil {

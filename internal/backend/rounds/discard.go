@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend"
@@ -50,15 +51,17 @@ func (l *Loop) removeLeftovers(ctx context.Context, run string) error {
 	if err != nil {
 		return err
 	}
-	for _, id := range begun {
-		table, err := folder.Table(id).StoredTable(ctx)
-		if errors.Is(err, fs.ErrNotExist) {
+	list, err := folder.Tables(ctx)
+	if err != nil {
+		return backend.IgnoreMissing(err)
+	}
+	slices.Sort(begun)
+	for _, table := range list.Tables {
+		id := job.TableRun(run, table.Name)
+		if _, hasBegun := slices.BinarySearch(begun, id); !hasBegun {
 			continue
 		}
-		if err != nil {
-			return err
-		}
-		one, err := spec.ForTable(*table)
+		one, err := spec.ForTable(table)
 		if err != nil {
 			return err
 		}

@@ -7,7 +7,7 @@
 //	   spec.json                 the job; replaced only when the run starts again
 //	   plan.json                 written atomically, never changed
 //	   tables.json               in its place, the list of a run with many tables
-//	   tables/<hash>/            the run folder of each table; table.json replaces format, spec and key
+//	   tables/<hash>/            the run folder of each table, without format, spec and key
 //	   binary.json               which uploaded program the run uses
 //	   submit-000001             an application of the run, announced before it is submitted
 //	   gen-000002                a generation, claimed by create-without-overwrite

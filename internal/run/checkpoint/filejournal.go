@@ -1,6 +1,7 @@
 package checkpoint
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,8 @@ type fileJournal struct {
 	dir        string
 	number     int64 // of the newest file
 	image      int64 // number of the newest image; 0 without
+	// filledNames has the names of the files that are empty because their data is in the name, by number.
+	filledNames map[int64]string
 }
 
 // open takes these steps:
@@ -125,13 +128,13 @@ func (j *fileJournal) write(ctx context.Context, data []byte) error {
 	var last error
 	for range maxWriteTries {
 		j.number++
-		name := path.Join(j.dir, fileName(j.number))
-		file, err := j.folder.FS.CreateExclusive(ctx, name, filePerm)
+		name, content := j.nameFile(data)
+		file, err := j.folder.FS.CreateExclusive(ctx, path.Join(j.dir, name), filePerm)
 		if errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("append to journal: %w", ErrFenced)
 		}
 		if err == nil {
-			_, err = file.Write(data)
+			_, err = file.Write(content)
 			err = errors.Join(err, file.Close())
 		}
 		if err == nil {
@@ -147,6 +150,22 @@ func (j *fileJournal) write(ctx context.Context, data []byte) error {
 		return fmt.Errorf("append to journal: %w", ErrFenced)
 	}
 	return fmt.Errorf("append to journal (tried %d times): %w", maxWriteTries, last)
+}
+
+// maxBytesInName is enough for a header and the record Prepared or Committing.
+const maxBytesInName = 64
+
+// nameFile returns the name and the content of the newest file. A table puts a few bytes into the name, because an empty file
+// needs no block of HDFS. A run may have thousands of small tables.
+func (j *fileJournal) nameFile(data []byte) (name string, content []byte) {
+	if _, isTable := j.folder.Parent(); !isTable || len(data) > maxBytesInName {
+		return fileName(j.number), data
+	}
+	if j.filledNames == nil {
+		j.filledNames = map[int64]string{}
+	}
+	j.filledNames[j.number] = fmt.Sprintf("%06d.%x.j", j.number, data)
+	return j.filledNames[j.number], nil
 }
 
 // putImage gives the image its own number. It replaces all files with lower numbers, including incomplete ones.
@@ -176,7 +195,8 @@ func (j *fileJournal) putImage(ctx context.Context, pieces [][]byte) error {
 // ignore any that remain.
 func (j *fileJournal) removeCovered(ctx context.Context, oldImage int64) error {
 	err := forAll(ctx, int(j.image-oldImage-1), func(ctx context.Context, i int) error {
-		return ignoreAbsent(j.folder.FS.Remove(ctx, path.Join(j.dir, fileName(oldImage+1+int64(i)))))
+		number := oldImage + 1 + int64(i)
+		return ignoreAbsent(j.folder.FS.Remove(ctx, path.Join(j.dir, cmp.Or(j.filledNames[number], fileName(number)))))
 	})
 	if err == nil && oldImage > 0 {
 		err = ignoreAbsent(j.folder.FS.Remove(ctx, path.Join(j.dir, images.Name(oldImage))))

@@ -50,6 +50,8 @@ const (
 	inboxFormat = 7
 	// snakeCaseFormat is needed by a job that spells names in snake_case. weft 0.8.0 would keep the names of the source.
 	snakeCaseFormat = 7
+	// leanTablesFormat is needed by tables without table.json, whose journals have records in names. weft 0.8.0 would miss those.
+	leanTablesFormat = 7
 	// Format is the newest one.
 	Format = partFormat
 )
@@ -173,6 +175,14 @@ func (f Folder) putFormat(ctx context.Context) error {
 // RaiseFormatForSync must precede the storing of a sync's plan.
 func (f Folder) RaiseFormatForSync(ctx context.Context) error {
 	return f.raiseFormatTo(ctx, syncFormat)
+}
+
+// AllowTableRuns must precede the run of the first table. f is the folder of the whole run.
+func (f Folder) AllowTableRuns(ctx context.Context) error {
+	if f.IsOnObjectStore() {
+		return nil
+	}
+	return f.raiseFormatTo(ctx, leanTablesFormat)
 }
 
 // AllowChecksums must precede the storing of a plan that reads only the key ranges whose checksums differ.

@@ -1,8 +1,10 @@
 package checkpoint
 
 import (
+	"bufio"
 	"cmp"
 	"context"
+	"encoding/hex"
 	"fmt"
 	"path"
 	"slices"
@@ -109,10 +111,18 @@ type pastJournal struct {
 	dir        string
 	generation int64
 
-	files  []int64 // numbers of the journal files, ascending
-	images []int64 // numbers of the images, ascending
-	after  int64   // files up to this number are in the image
-	first  int64   // number of the first record after the image
+	files  []journalFile // ascending
+	images []int64       // numbers of the images, ascending
+	after  int64         // files up to this number are in the image
+	first  int64         // number of the first record after the image
+}
+
+// journalFile is a file of a pastJournal.
+type journalFile struct {
+	number int64
+	name   string
+	// inName is its data in hexadecimal digits; "" if the data is in the file.
+	inName string
 }
 
 func (j *pastJournal) sort(files []fsys.Info) {
@@ -120,10 +130,14 @@ func (j *pastJournal) sort(files []fsys.Info) {
 		if n, ok := images.Number(file.Name); ok {
 			j.images = append(j.images, n)
 		} else if n, ok := fileNumber(file.Name); ok {
-			j.files = append(j.files, n)
+			j.files = append(j.files, journalFile{number: n, name: file.Name})
+		} else if digits, rest, _ := strings.Cut(file.Name, "."); path.Ext(rest) == ".j" {
+			if n, ok := fsys.Series("").Number(digits); ok {
+				j.files = append(j.files, journalFile{number: n, name: file.Name, inName: strings.TrimSuffix(rest, ".j")})
+			}
 		}
 	}
-	slices.Sort(j.files)
+	slices.SortFunc(j.files, func(a, b journalFile) int { return cmp.Compare(a.number, b.number) })
 	slices.Sort(j.images)
 }
 
@@ -144,7 +158,7 @@ func (j *pastJournal) loadImage(ctx context.Context, state *State) error {
 	}
 	newest := j.images[len(j.images)-1]
 	name := path.Join(j.dir, images.Name(newest))
-	image, err := j.parse(ctx, name)
+	image, err := j.parse(ctx, journalFile{name: images.Name(newest)})
 	if err == nil && !image.isWhole {
 		err = ErrCorrupt
 	}
@@ -160,8 +174,12 @@ func (j *pastJournal) loadImage(ctx context.Context, state *State) error {
 	return nil
 }
 
-func (j *pastJournal) parse(ctx context.Context, name string) (entry, error) {
-	e, err := readWith(ctx, j.folder.FS, name, parseFile)
+func (j *pastJournal) parse(ctx context.Context, file journalFile) (e entry, err error) {
+	if file.inName == "" {
+		e, err = readWith(ctx, j.folder.FS, path.Join(j.dir, file.name), parseFile)
+	} else if e, err = parseFile(bufio.NewReader(hex.NewDecoder(strings.NewReader(file.inName)))); err != nil || !e.isWhole {
+		err = fmt.Errorf("%w: the name has no whole records", ErrCorrupt) // no kill cuts a name
+	}
 	if err == nil && e.generation != 0 && e.generation != j.generation {
 		err = fmt.Errorf("%w: a journal of generation %d", ErrCorrupt, e.generation)
 	}
@@ -171,9 +189,9 @@ func (j *pastJournal) parse(ctx context.Context, name string) (entry, error) {
 // replay applies the records after the image. Records that a retry wrote twice are applied once.
 func (j *pastJournal) replay(ctx context.Context, state *State) error {
 	var records []frame // those after the image; record i has number j.first+i
-	files := slices.DeleteFunc(j.files, func(n int64) bool { return n <= j.after })
-	name := func(i int) string { return path.Join(j.dir, fileName(files[i])) }
-	read := func(ctx context.Context, i int) (entry, error) { return j.parse(ctx, name(i)) }
+	files := slices.DeleteFunc(j.files, func(file journalFile) bool { return file.number <= j.after })
+	name := func(i int) string { return path.Join(j.dir, files[i].name) }
+	read := func(ctx context.Context, i int) (entry, error) { return j.parse(ctx, files[i]) }
 	err := inOrder(ctx, len(files), read, func(i int, e entry, err error) error { // ignores an incomplete end; the next header reveals a gap
 		switch {
 		case err != nil:

@@ -2,7 +2,9 @@ package checkpoint
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"path"
 	"slices"
 
@@ -68,15 +70,15 @@ func (f Folder) Parent() (Folder, bool) {
 	return f, false
 }
 
-// CreateForTable creates the folder of a table's run, or replaces its table.
+// CreateForTable creates the folder of a table's run, unless it exists.
 func (f Folder) CreateForTable(ctx context.Context, t *job.Table) error {
-	if f.IsOnObjectStore() { // it needs no folders
+	if f.IsOnObjectStore() { // there a folder exists by its first object
 		return f.put(ctx, tableName, t)
 	}
 	if err := fsys.EnsureDir(ctx, f.FS, f.Dir, dirPerm); err != nil {
 		return fmt.Errorf("create run folder: %w", err)
 	}
-	return f.put(ctx, tableName, t)
+	return nil
 }
 
 // isUnusedTable reports whether the folder is that of a table, and its entries are only those of CreateForTable.
@@ -85,14 +87,31 @@ func (f Folder) isUnusedTable(entries []fsys.Info) bool {
 	return isTable && !slices.ContainsFunc(entries, func(e fsys.Info) bool { return e.Name != tableName })
 }
 
-// StoredTable returns the table of a table's run; fs.ErrNotExist if it has not begun.
-func (f Folder) StoredTable(ctx context.Context) (*job.Table, error) {
-	return get[job.Table](ctx, f, tableName)
+// storedTable returns the table of a table's run; fs.ErrNotExist if it has not begun. Only the folders of earlier releases and
+// those on object stores have their own copy.
+func (f Folder) storedTable(ctx context.Context, parent Folder) (*job.Table, error) {
+	own, missing := get[job.Table](ctx, f, tableName)
+	if !errors.Is(missing, fs.ErrNotExist) {
+		return own, missing
+	}
+	if _, err := f.FS.Stat(ctx, f.Dir); err != nil {
+		return nil, err
+	}
+	list, err := parent.Tables(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range list.Tables {
+		if parent.Table(job.TableRun(path.Base(parent.Dir), t.Name)).Dir == f.Dir {
+			return &t, nil
+		}
+	}
+	return nil, missing
 }
 
 // specOfTable derives the spec of a table's run from that of its parent.
 func (f Folder) specOfTable(ctx context.Context, parent Folder) (*job.Spec, error) {
-	t, err := f.StoredTable(ctx)
+	t, err := f.storedTable(ctx, parent)
 	if err != nil {
 		return nil, err
 	}
