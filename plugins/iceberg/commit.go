@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // The notes of a commit. They outlast a snapshot that expires.
@@ -58,9 +59,9 @@ func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 			break
 		}
 		// If another branch has taken the sequence number, some catalogues report a bad request and no conflict.
-		mayPass := failure == nil || errors.Is(failure, errConflict) || retry.MayPass(failure) || tried.LastSequence != w.design.LastSequence
+		mayPass := failure == nil || errors.Is(failure, lake.ErrConflict) || retry.MayPass(failure) || tried.LastSequence != w.design.LastSequence
 		if try == maxCommitTries || !mayPass {
-			return fmt.Errorf("commit to %s: %w", w.subject(), cmp.Or(failure, errConflict))
+			return fmt.Errorf("commit to %s: %w", w.subject(), cmp.Or(failure, lake.ErrConflict))
 		}
 		if plan, err = w.followCompaction(ctx, plan); err != nil {
 			return err

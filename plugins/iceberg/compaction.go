@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // A compaction by another engine fails if one of its files was removed meanwhile, or has got a position delete. It also
@@ -56,7 +57,7 @@ func (m *metadata) neededByCompaction(line []*snapshot) int64 {
 // canDeleteByKey reports whether equality deletes would hit exactly the changed rows.
 func (c *comparison) canDeleteByKey() bool {
 	d := c.design
-	isUnfit := func(t *hivetype.Type) bool { return t.Nesting != hivetype.Primitive || isFloat(t.Value.Kind) }
+	isUnfit := func(t *hivetype.Type) bool { return t.Nesting != hivetype.Primitive || lake.IsFloat(t.Value.Kind) }
 	return d.allowsCompaction() && !d.copiesOnWrite() && d.key != nil && !c.hasRepeatedKeys && !slices.ContainsFunc(pick.At(d.row.Parts, d.key), isUnfit)
 }
 
@@ -107,7 +108,7 @@ func (c *comparison) writeKeys(ctx context.Context, p partition, files []int, ad
 	if err != nil {
 		return err
 	}
-	out := &fileWriter{w: c.writer, row: row, given: upTo(len(key)), closed: added}
+	out := &fileWriter{w: c.writer, row: row, given: lake.UpTo(len(key)), closed: added}
 	defer out.Discard(nil)
 	out.begin(contentEquality, p)
 	var ids []any
@@ -119,8 +120,8 @@ func (c *comparison) writeKeys(ctx context.Context, p partition, files []int, ad
 	for _, i := range files {
 		changed, part := c.files[i].changed, c.scan.Tasks[i]
 		part.From, part.To = int64(changed.Minimum()), int64(changed.Maximum())+1
-		err := c.eachRow(ctx, c.scan, part, key, func(in *fileReader, row int) (err error) {
-			if !changed.Contains(in.number(row)) {
+		err := c.eachRow(ctx, c.scan, part, key, func(in *lake.FileReader, row int) (err error) {
+			if !changed.Contains(in.Number(row)) {
 				return nil
 			}
 			if b.Full() {
@@ -128,10 +129,10 @@ func (c *comparison) writeKeys(ctx context.Context, p partition, files []int, ad
 				b.Reset(columns)
 			}
 			for column := range columns {
-				b.Columns[column].Append(&in.chunk.Columns[column], row)
+				b.Columns[column].Append(&in.Chunk.Columns[column], row)
 			}
-			b.EndRow(int(in.chunk.BytesRead) / in.chunk.Rows)
-			return cmp.Or(err, in.refusal(row))
+			b.EndRow(int(in.Chunk.BytesRead) / in.Chunk.Rows)
+			return cmp.Or(err, in.Refusal(row))
 		})
 		if err != nil {
 			return err

@@ -3,13 +3,10 @@ package iceberg
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"net/url"
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/google/uuid"
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/files/typedfile"
@@ -19,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // dataFiles is the filetarget.Partitioner and filetarget.Destination for rows that have some fields of the table.
@@ -60,7 +58,7 @@ func (w *writer) newDataFiles(given []int) (f *dataFiles, err error) {
 		}
 		var constant []byte
 		if value := d.defaults[at]; value != nil {
-			constant = apply(appendValue([]byte{}, d.row.Parts[at], value, 0))
+			constant = apply(lake.AppendValue([]byte{}, d.row.Parts[at], value, 0))
 		}
 		f.constants = append(f.constants, constant)
 		f.sources, f.transforms = append(f.sources, slices.Index(given, at)), append(f.transforms, apply)
@@ -97,7 +95,7 @@ func (f *dataFiles) newRouter() *filetarget.Router {
 // Begin implements filetarget.Partitioner. UUIDs are read back in lower case.
 func (f *dataFiles) Begin(b *plugins.Batch) {
 	for i, values := range f.checked {
-		if isUUID(values.Type) {
+		if lake.IsUUID(values.Type) {
 			v := &b.Columns[i]
 			v.Data = slices.Clone(v.Data) // a dirty row needs its original
 			for at, char := range v.Data {
@@ -113,7 +111,7 @@ func (f *dataFiles) Begin(b *plugins.Batch) {
 func (f *dataFiles) Group(b *plugins.Batch, row int, refused *plugins.Refusals) (filetarget.Group, error) {
 	d := f.w.design
 	for i, values := range f.checked {
-		if cause := misfit(values, &b.Columns[i], row); cause != "" {
+		if cause := lake.Misfit(values, &b.Columns[i], row); cause != "" {
 			refused.Add(plugins.RowError{Index: row, Column: d.fields[f.given[i]].Name, Code: plugins.RowConversion, Cause: cause})
 			return f.group, nil
 		}
@@ -125,7 +123,7 @@ func (f *dataFiles) Group(b *plugins.Batch, row int, refused *plugins.Refusals) 
 		} else if b.Columns[at].IsNull(row) {
 			f.tuple = appendToTuple(f.tuple, nil)
 		} else {
-			f.value = appendValue(f.value[:0], d.row.Parts[f.given[at]], &b.Columns[at], row)
+			f.value = lake.AppendValue(f.value[:0], d.row.Parts[f.given[at]], &b.Columns[at], row)
 			f.tuple = appendToTuple(f.tuple, f.transforms[i](f.value))
 		}
 	}
@@ -135,49 +133,10 @@ func (f *dataFiles) Group(b *plugins.Batch, row int, refused *plugins.Refusals) 
 	return f.group, nil
 }
 
-const requiredIsNull = "a required field is NULL"
-
-// misfit says why a value does not fit the type of values; "" if it does.
-func misfit(values *hivetype.Values, v *plugins.Vector, row int) string {
-	switch t := values.Type; {
-	case v.IsNull(row) && t.IsRequired:
-		return requiredIsNull
-	case v.IsNull(row):
-	case t.Nesting != hivetype.Primitive:
-		values.Reset()
-		if err := values.Parse(v.Bytes(row)); err != nil {
-			return err.Error()
-		}
-		return nestedMisfit(values)
-	case isUUID(t):
-		if _, err := uuid.ParseBytes(v.Bytes(row)); err != nil || len(v.Bytes(row)) != 36 {
-			return "the text is no UUID"
-		}
-	case t.FixedBytes > 0 && len(v.Bytes(row)) != t.FixedBytes:
-		return fmt.Sprintf("the value must have %d bytes", t.FixedBytes)
-	case v.Kind == plugins.KindTime && (v.Ints[row] < 0 || v.Ints[row] >= microsPerDay):
-		return "the time is not within one day"
-	}
-	return ""
-}
-
-func nestedMisfit(values *hivetype.Values) (cause string) {
-	if values.Type.IsRequired && slices.Contains(values.Lengths, hivetype.Null) {
-		return requiredIsNull
-	}
-	for row := range values.Leaf.Len() {
-		cause = cmp.Or(cause, misfit(values, &values.Leaf, row))
-	}
-	for _, part := range values.Parts {
-		cause = cmp.Or(cause, nestedMisfit(part))
-	}
-	return cause
-}
-
 func (f *dataFiles) partitionName(tuple string) string {
 	var parts []string
 	for i, value := range splitTuple(tuple) {
-		parts = append(parts, f.partitions.Names[i]+"="+url.QueryEscape(textOf(f.partitions.Parts[i], value)))
+		parts = append(parts, f.partitions.Names[i]+"="+url.QueryEscape(lake.TextOf(f.partitions.Parts[i], value)))
 	}
 	return strings.Join(parts, "/")
 }
@@ -193,7 +152,7 @@ func (f *dataFiles) CheckFence(ctx context.Context) error {
 	if f.attempt.Generation == 0 {
 		return nil
 	}
-	return f.w.checkFence(ctx, f.attempt)
+	return f.w.fence(f.w.design.metadata).Check(ctx, f.attempt)
 }
 
 // NewWriter implements filetarget.Destination.

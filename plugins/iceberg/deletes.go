@@ -2,14 +2,12 @@ package iceberg
 
 import (
 	"context"
-	"encoding/binary"
 	"fmt"
-	"hash/crc32"
-	"io"
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // The fields of a file with position deletes.
@@ -39,17 +37,18 @@ func (t *table) deletedRows(ctx context.Context, s *scan, data task) (*roaring64
 	if len(vectors) > 1 {
 		return nil, fault.Fatal("", "", "the table is damaged: %s has %d deletion vectors", data.Path, len(vectors))
 	} else if len(vectors) == 1 {
-		if err := t.readVector(ctx, vectors[0], deleted); err != nil {
+		var err error
+		if deleted, err = t.ReadVector(ctx, vectors[0].Path, vectors[0].Offset, vectors[0].Rows); err != nil {
 			return nil, err
 		}
 		positions = nil
 	}
 	for _, f := range positions {
-		err := t.eachRow(ctx, s, whole(f), positionFields(), func(in *fileReader, row int) error {
-			if string(in.chunk.Columns[0].Bytes(row)) == data.Path {
-				deleted.Add(uint64(in.chunk.Columns[1].Ints[row]))
+		err := t.eachRow(ctx, s, whole(f), positionFields(), func(in *lake.FileReader, row int) error {
+			if string(in.Chunk.Columns[0].Bytes(row)) == data.Path {
+				deleted.Add(uint64(in.Chunk.Columns[1].Ints[row]))
 			}
-			return in.refusal(row)
+			return in.Refusal(row)
 		})
 		if err != nil {
 			return nil, err
@@ -61,29 +60,6 @@ func (t *table) deletedRows(ctx context.Context, s *scan, data task) (*roaring64
 		}
 	}
 	return deleted, nil
-}
-
-// readVector reads a blob that has its length, a magic number, a bitmap and a checksum.
-func (t *table) readVector(ctx context.Context, f tableFile, deleted *roaring64.Bitmap) error {
-	damaged := fault.Fatal("", "", "the deletion vector at byte %d of %s is damaged", f.Offset, f.Path)
-	if f.Length < 20 || f.Length > maxMetadataBytes {
-		return damaged
-	}
-	file, err := t.openFile(ctx, f.Path)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	blob := make([]byte, f.Length)
-	if n, err := file.(io.ReaderAt).ReadAt(blob, f.Offset); n < len(blob) {
-		return fmt.Errorf("read %s: %w", f.Path, err)
-	}
-	body, sum := blob[4:len(blob)-4], binary.BigEndian.Uint32(blob[len(blob)-4:])
-	if crc32.ChecksumIEEE(body) != sum || string(body[:4]) != "\xd1\xd3\x39\x64" ||
-		deleted.UnmarshalBinary(body[4:]) != nil || int64(deleted.GetCardinality()) != f.Rows {
-		return damaged
-	}
-	return nil
 }
 
 // maxKeyBytes limits the equality deletes in memory. With more, the key columns of the data file are read several times.
@@ -102,17 +78,17 @@ func (t *table) matchEqualities(ctx context.Context, s *scan, data task, files [
 		return fault.Fatal("", "", "the equality deletes of %s name no field", files[0].Path)
 	}
 	exact := &scan{Mapping: s.Mapping} // a time that lost its nanoseconds would match other rows
-	keys, size, columns := map[string]bool{}, 0, upTo(len(fields))
+	keys, size, columns := map[string]bool{}, 0, lake.UpTo(len(fields))
 	var key []byte
 	match := func() error {
 		defer clear(keys)
 		size = 0
-		return t.eachRow(ctx, exact, data, fields, func(in *fileReader, row int) error {
-			if in.refused.Has(row) { // no delete has such a key
+		return t.eachRow(ctx, exact, data, fields, func(in *lake.FileReader, row int) error {
+			if in.Refused.Has(row) { // no delete has such a key
 				return nil
 			}
-			if key = appendTuple(key[:0], in.row, &in.chunk, row, columns); keys[string(key)] {
-				deleted.Add(in.number(row))
+			if key = appendTuple(key[:0], in.Row, &in.Chunk, row, columns); keys[string(key)] {
+				deleted.Add(in.Number(row))
 			}
 			return nil
 		})
@@ -143,13 +119,13 @@ func (t *table) eachDeletedKey(ctx context.Context, s *scan, f tableFile, fields
 	if isKnown {
 		return nil
 	}
-	size, columns := s.knownBytes, upTo(len(fields))
+	size, columns := s.knownBytes, lake.UpTo(len(fields))
 	var tuple []byte
-	err := t.eachRow(ctx, &scan{Mapping: s.Mapping}, whole(f), fields, func(in *fileReader, row int) error {
-		if err := in.refusal(row); err != nil {
+	err := t.eachRow(ctx, &scan{Mapping: s.Mapping}, whole(f), fields, func(in *lake.FileReader, row int) error {
+		if err := in.Refusal(row); err != nil {
 			return err
 		}
-		tuple = appendTuple(tuple[:0], in.row, &in.chunk, row, columns)
+		tuple = appendTuple(tuple[:0], in.Row, &in.Chunk, row, columns)
 		key := string(tuple)
 		if size += len(key) + keyEntryBytes; size <= maxKnownKeyBytes {
 			keys = append(keys, key)

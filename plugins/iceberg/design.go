@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // createdProperty marks the tables that weft has created.
@@ -95,7 +96,7 @@ func (w *writer) newSchema(m *metadata, columns []plugins.Column, key []string) 
 			return s, err
 		}
 		// Appended rows may repeat a key, so only the other modes declare it.
-		if w.config.WriteMode != modeAppend && slices.Contains(key, c.Name) && f.Type.parts == nil && !isFloat(c.Kind) {
+		if w.config.WriteMode != modeAppend && slices.Contains(key, c.Name) && f.Type.parts == nil && !lake.IsFloat(c.Kind) {
 			f.Required, s.Identifiers = true, append(s.Identifiers, f.ID)
 		}
 		s.Fields = append(s.Fields, f)

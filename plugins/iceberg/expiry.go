@@ -73,7 +73,7 @@ func (w *writer) expire(ctx context.Context, c *change) error {
 		}
 		grace := m.setting(graceProperty, time.Hour.Milliseconds())
 		next := expiredFiles{List: fmt.Sprintf("weft-expired-%016x.txt", w.snapshotID()), Due: oldestKept.Time + grace}
-		if err := w.replaceFile(ctx, m.locationOf(next), []byte(list)); err != nil {
+		if err := w.ReplaceFile(ctx, m.locationOf(next), []byte(list)); err != nil {
 			return err
 		}
 		pending = append(pending, next)
@@ -193,7 +193,7 @@ func (w *writer) deleteExpired(ctx context.Context, due []expiredFiles, kept []s
 	var files []string
 	var newest int64
 	for _, e := range due {
-		list, err := w.readFile(ctx, m.locationOf(e))
+		list, err := w.ReadFile(ctx, m.locationOf(e))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		} else if err != nil {

@@ -54,7 +54,7 @@ func (f *fileWriter) begin(content int64, p partition) {
 
 func (f *fileWriter) Write(ctx context.Context, b *plugins.Batch) (err error) {
 	if f.file == nil {
-		if f.file, err = f.w.createFile(ctx, f.entry.Path); err != nil {
+		if f.file, err = f.w.CreateFile(ctx, f.entry.Path); err != nil {
 			return err
 		}
 		if f.out, err = parquetfile.CreateRows(countedFile{f.file, &f.entry.Bytes}, f.row, f.w.fileOptions()); err != nil {

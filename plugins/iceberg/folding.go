@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // A sync that changes rows also writes some old files again, without their deleted rows. So a table needs no other
@@ -170,11 +171,11 @@ func (c *comparison) copyRows(ctx context.Context, file int, copied *roaring64.B
 	}
 	part := c.scan.Tasks[file]
 	part.From, part.To = int64(copied.Minimum()), int64(copied.Maximum())+1
-	return c.eachRow(ctx, c.scan, part, c.design.fields, func(in *fileReader, row int) error {
-		if !copied.Contains(in.number(row)) {
+	return c.eachRow(ctx, c.scan, part, c.design.fields, func(in *lake.FileReader, row int) error {
+		if !copied.Contains(in.Number(row)) {
 			return nil
 		}
-		if err := in.refusal(row); err != nil {
+		if err := in.Refusal(row); err != nil {
 			return err
 		}
 		return sink.copyRow(ctx, in, row)

@@ -18,6 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // hadoopCatalog has no server. The metadata file with the highest number is the current one, whatever version-hint.text says.
@@ -42,7 +43,7 @@ func (c hadoopCatalog) newest(ctx context.Context, table string) (name string, _
 	if name := c.hinted(ctx, table); name != "" {
 		return name, nil
 	}
-	entries, err := c.listFolder(ctx, c.location(table)+"/metadata")
+	entries, err := c.ListFolder(ctx, c.location(table)+"/metadata")
 	for _, e := range entries {
 		if versionOf(e.Name) > versionOf(name) {
 			name = e.Name
@@ -55,7 +56,7 @@ func (c hadoopCatalog) newest(ctx context.Context, table string) (name string, _
 
 // hinted spares the list of a large folder. It returns "" unless version-hint.text names a file without a successor.
 func (c hadoopCatalog) hinted(ctx context.Context, table string) string {
-	files, folder, err := c.locate(ctx, c.location(table)+"/metadata")
+	files, folder, err := c.Resolve(ctx, c.location(table)+"/metadata")
 	if err != nil {
 		return ""
 	}
@@ -99,12 +100,12 @@ func (c hadoopCatalog) checkPlace(ctx context.Context, recorded string) error {
 		return nil
 	}
 	probe := "/metadata/.weft-probe-" + uuid.NewString()
-	if err := c.writeFile(ctx, own+probe, nil); plugins.ReasonOf(err) == plugins.ReasonPermission {
+	if err := c.WriteFile(ctx, own+probe, nil); plugins.ReasonOf(err) == plugins.ReasonPermission {
 		return nil // this account may only look
 	} else if err != nil {
 		return err
 	}
-	_, unseen := c.readFile(ctx, recorded+probe)
+	_, unseen := c.ReadFile(ctx, recorded+probe)
 	if err := c.removeFile(ctx, own+probe); err != nil {
 		return err
 	}
@@ -120,10 +121,10 @@ func (c hadoopCatalog) checkPlace(ctx context.Context, recorded string) error {
 
 func (c hadoopCatalog) create(ctx context.Context, want *metadata) error {
 	text, err := want.firstFile(c.location(c.Table))
-	if err = cmp.Or(err, c.makeFolder(ctx, c.location(c.Table)+"/metadata")); err != nil {
+	if err = cmp.Or(err, c.MakeFolder(ctx, c.location(c.Table)+"/metadata")); err != nil {
 		return err
 	}
-	if err := c.publish(ctx, 1, text); !errors.Is(err, errConflict) {
+	if err := c.publish(ctx, 1, text); !errors.Is(err, lake.ErrConflict) {
 		return err
 	}
 	return nil
@@ -138,7 +139,7 @@ func (c hadoopCatalog) commit(ctx context.Context, base *metadata, change change
 		return nil, err
 	}
 	if name, err := c.newest(ctx, c.Table); name != path.Base(base.file) { // the next version may be deleted already
-		return nil, cmp.Or(err, errConflict)
+		return nil, cmp.Or(err, lake.ErrConflict)
 	}
 	version := versionOf(path.Base(base.file)) + 1
 	if err := c.publish(ctx, version, text); err != nil {
@@ -149,23 +150,23 @@ func (c hadoopCatalog) commit(ctx context.Context, base *metadata, change change
 }
 
 func (c hadoopCatalog) publish(ctx context.Context, version int, text []byte) error {
-	files, folder, err := c.locate(ctx, c.location(c.Table)+"/metadata")
+	files, folder, err := c.Resolve(ctx, c.location(c.Table)+"/metadata")
 	if err != nil {
 		return err
 	}
-	err = fsys.WriteAndRename(ctx, files, fmt.Sprintf("%s/v%d.metadata.json", folder, version), text, filePerm, files.RenameNoReplace)
+	err = fsys.WriteAndRename(ctx, files, fmt.Sprintf("%s/v%d.metadata.json", folder, version), text, lake.FilePerm, files.RenameNoReplace)
 	if errors.Is(err, fs.ErrExist) {
-		return errConflict
+		return lake.ErrConflict
 	} else if err == nil {
-		err = fsys.ReplaceFile(ctx, files, folder+"/version-hint.text", []byte(strconv.Itoa(version)), filePerm)
+		err = fsys.ReplaceFile(ctx, files, folder+"/version-hint.text", []byte(strconv.Itoa(version)), lake.FilePerm)
 	}
 	return filesource.Classed(c.location(c.Table), err)
 }
 
-func (c hadoopCatalog) drop(ctx context.Context) error { return c.remove(ctx, c.location(c.Table)) }
+func (c hadoopCatalog) drop(ctx context.Context) error { return c.RemoveAll(ctx, c.location(c.Table)) }
 
 func (c hadoopCatalog) list(ctx context.Context) (names []string, _ error) {
-	entries, err := c.listFolder(ctx, c.location(""))
+	entries, err := c.ListFolder(ctx, c.location(""))
 	for _, e := range slices.DeleteFunc(entries, func(e fsys.Info) bool { return !e.Dir }) {
 		if file, err := c.newest(ctx, e.Name); err != nil {
 			return nil, err

@@ -10,51 +10,32 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/google/uuid"
 
-	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
-	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // hiveCatalog keeps the location of the metadata in a parameter of a table of the metastore.
 type hiveCatalog struct {
 	*table
-	connect Connect
-	client  *metastore.Client
-	// agent names the locks of the run, so that a successor can release them.
-	agent string
+	lake.Metastore
 }
 
-const (
-	metadataParameter = "metadata_location"
-	// lockWait is longer than the 5 minutes after which a metastore ends the lock of a dead writer.
-	lockWait = 6 * time.Minute
-)
-
-func (c *hiveCatalog) open() (err error) {
-	if c.client == nil {
-		if c.client, err = c.connect(c.URI, hadoopconfig.Flatten(c.HadoopConfig)); err != nil {
-			return filesource.Fatal(plugins.ReasonConfig, "find the metastore", `a job can name it: "uri": "thrift://host:9083"`, err)
-		}
-	}
-	return nil
-}
+const metadataParameter = "metadata_location"
 
 func isIceberg(t *metastore.Table) bool {
 	return strings.EqualFold(t.Parameters["table_type"], "iceberg")
 }
 
 func (c *hiveCatalog) load(ctx context.Context) (*metadata, error) {
-	if err := c.open(); err != nil {
+	if err := c.Open(); err != nil {
 		return nil, err
 	}
-	entry, err := c.client.Table(ctx, c.Database, c.Table)
+	entry, err := c.Client.Table(ctx, c.Database, c.Table)
 	switch {
 	case errors.Is(err, metastore.ErrNotFound):
 		return nil, nil
@@ -94,21 +75,21 @@ func metadataName(folder string, version int) string {
 }
 
 func (c *hiveCatalog) create(ctx context.Context, want *metadata) error {
-	database, err := c.client.Database(ctx, c.Database)
+	database, err := c.Client.Database(ctx, c.Database)
 	if err != nil {
 		return err
 	}
-	folder, err := c.client.ExternalFolder(ctx, database)
+	folder, err := c.Client.ExternalFolder(ctx, database)
 	if err != nil {
 		return err
 	}
 	want.Location = cmp.Or(want.Location, strings.TrimRight(folder, "/")+"/"+c.Table)
 	file := metadataName(want.folder("metadata"), 0)
 	text, err := want.firstFile(want.Location)
-	if err = cmp.Or(err, c.makeFolder(ctx, want.folder("metadata"))); err != nil {
+	if err = cmp.Or(err, c.MakeFolder(ctx, want.folder("metadata"))); err != nil {
 		return err
 	}
-	if err := c.writeFile(ctx, file, text); err != nil {
+	if err := c.WriteFile(ctx, file, text); err != nil {
 		return err
 	}
 	// These classes are abstract, so a Hive without Iceberg cannot read the files as a plain table.
@@ -120,7 +101,7 @@ func (c *hiveCatalog) create(ctx context.Context, want *metadata) error {
 		storage.InputFormat, storage.OutputFormat, storage.Serializer = class+"InputFormat", class+"OutputFormat", class+"SerDe"
 		parameters["storage_handler"] = class + "StorageHandler"
 	}
-	_, err = c.client.EnsureTable(ctx, &metastore.Table{Database: c.Database, Name: c.Table, Owner: c.client.User(), Storage: storage, Parameters: parameters})
+	_, err = c.Client.EnsureTable(ctx, &metastore.Table{Database: c.Database, Name: c.Table, Owner: c.Client.User(), Storage: storage, Parameters: parameters})
 	return err
 }
 
@@ -132,10 +113,13 @@ func (c *hiveCatalog) commit(ctx context.Context, base *metadata, change change)
 	if err != nil {
 		return nil, err
 	}
-	if err := c.writeFile(ctx, file, text); err != nil {
+	if err := c.WriteFile(ctx, file, text); err != nil {
 		return nil, err
 	}
-	if err := c.commitUnderLock(ctx, base, file, change); err != nil {
+	err = c.WithLock(ctx, c.Database, c.Table, func(confirm func() error) error {
+		return c.commitUnderLock(ctx, base, file, change, confirm)
+	})
+	if err != nil {
 		return nil, err
 	}
 	c.deleteOldVersions(ctx, base)
@@ -143,26 +127,18 @@ func (c *hiveCatalog) commit(ctx context.Context, base *metadata, change change)
 }
 
 // commitUnderLock lets the table point to a new metadata file.
-func (c *hiveCatalog) commitUnderLock(ctx context.Context, base *metadata, file string, change change) error {
-	lock, err := c.client.Lock(ctx, c.Database, c.Table, c.agent)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = c.client.Unlock(context.WithoutCancel(ctx), lock) }() // it also expires
-	if err := c.awaitLock(ctx, lock); err != nil {
-		return err
-	}
-	entry, err := c.client.Table(ctx, c.Database, c.Table)
+func (c *hiveCatalog) commitUnderLock(ctx context.Context, base *metadata, file string, change change, confirm func() error) error {
+	entry, err := c.Client.Table(ctx, c.Database, c.Table)
 	if err != nil {
 		return err
 	} else if entry.Parameters[metadataParameter] != base.file {
-		return errConflict
+		return lake.ErrConflict
 	}
 	shown := entry.Storage.Columns
 	pointTo(entry, file, change)
 	next := entry.Storage.Columns
 	onlyAdds := slices.EqualFunc(shown, next[:min(len(shown), len(next))], func(a, b metastore.Column) bool { return a.Type == b.Type })
-	if err := c.awaitLock(ctx, lock); err != nil { // it may have expired while this process stood still
+	if err := confirm(); err != nil { // it may have expired while this process stood still
 		return err
 	}
 	// Other writers of such a table take no lock. Elsewhere the condition is left out, because Hive 4.0 cannot check it on Derby.
@@ -170,22 +146,12 @@ func (c *hiveCatalog) commitUnderLock(ctx context.Context, base *metadata, file 
 		if !onlyAdds { // this call may refuse other types. Readers take them from the metadata
 			entry.Storage.Columns = shown
 		}
-		return c.client.AlterTableIf(ctx, entry, metadataParameter, base.file)
+		return c.Client.AlterTableIf(ctx, entry, metadataParameter, base.file)
 	}
 	if !onlyAdds {
-		return c.client.AlterColumns(ctx, entry)
+		return c.Client.AlterColumns(ctx, entry)
 	}
-	return c.client.AlterTable(ctx, entry)
-}
-
-func (c *hiveCatalog) awaitLock(ctx context.Context, lock int64) error {
-	isHeld, err := retry.Backoff{First: 50 * time.Millisecond, Most: 2 * time.Second}.Poll(ctx, lockWait, func() (bool, error) { return c.client.HoldsLock(ctx, lock) })
-	if errors.Is(err, metastore.ErrNotFound) {
-		return errConflict
-	} else if !isHeld && err == nil {
-		return fault.Fatal(plugins.ReasonTimeout, "SHOW LOCKS in Hive names its holder; then resume the run", "%s has been locked for %s", c.subject(), lockWait)
-	}
-	return err
+	return c.Client.AlterTable(ctx, entry)
 }
 
 // pointTo also removes the parameters that describe the earlier state.
@@ -201,32 +167,14 @@ func pointTo(entry *metastore.Table, file string, c change) {
 }
 
 func (c *hiveCatalog) drop(ctx context.Context) error {
-	if err := c.open(); err != nil {
+	if err := c.Open(); err != nil {
 		return err
 	}
-	return c.client.DropTable(ctx, &metastore.Table{Database: c.Database, Name: c.Table}, 0, false)
+	return c.Client.DropTable(ctx, &metastore.Table{Database: c.Database, Name: c.Table}, 0, false)
 }
 
-func (c *hiveCatalog) list(ctx context.Context) (names []string, _ error) {
-	if err := c.open(); err != nil {
-		return nil, err
-	}
-	kinds, err := c.client.TableKinds(ctx, c.Database)
-	for name := range kinds {
-		entry, err := c.client.Table(ctx, c.Database, name)
-		if err != nil {
-			return nil, err
-		} else if isIceberg(entry) {
-			names = append(names, name)
-		}
-	}
-	return names, err
+func (c *hiveCatalog) list(ctx context.Context) ([]string, error) {
+	return c.Tables(ctx, c.Database, isIceberg)
 }
 
-func (c *hiveCatalog) close() error {
-	if c.client == nil {
-		return nil
-	}
-	defer func() { c.client = nil }()
-	return c.client.Close()
-}
+func (c *hiveCatalog) close() error { return c.Disconnect() }

@@ -1,11 +1,9 @@
 package iceberg
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/binary"
-	"io"
 	"math"
 	"math/big"
 	"strings"
@@ -17,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // The contents of files. A manifest has data, or deletes of both kinds.
@@ -74,30 +73,6 @@ func text(value any) string {
 	return s
 }
 
-// readRecords visits each record of an Avro file.
-func (t *table) readRecords(ctx context.Context, location string, visit func(*ocf.Reader, object) error) error {
-	data, err := t.readFile(ctx, location)
-	if err != nil {
-		return err
-	}
-	in, err := ocf.NewReader(bytes.NewReader(data), ocf.WithSchemaOpts(avro.WithLaxNames(nil)))
-	if err != nil {
-		return fault.Fatal("", "", "%s is damaged: %v", location, err)
-	}
-	defer in.Close()
-	for {
-		var record object
-		if err := in.Decode(&record); err == io.EOF {
-			return nil
-		} else if err != nil {
-			return fault.Fatal("", "", "%s is damaged: %v", location, err)
-		}
-		if err := visit(in, record); err != nil {
-			return err
-		}
-	}
-}
-
 // manifests returns those of a snapshot, which may be nil.
 func (t *table) manifests(ctx context.Context, s *snapshot) (list []manifest, _ error) {
 	if s == nil {
@@ -105,7 +80,7 @@ func (t *table) manifests(ctx context.Context, s *snapshot) (list []manifest, _ 
 	} else if s.ManifestList == "" {
 		return nil, fault.Fatal(plugins.ReasonSchema, "let Spark call rewrite_manifests", "snapshot %d has no manifest list", s.ID)
 	}
-	err := t.readRecords(ctx, s.ManifestList, func(_ *ocf.Reader, record object) error {
+	err := lake.ReadRecords(ctx, t.Files, s.ManifestList, func(_ *ocf.Reader, record object) error {
 		for _, state := range stateNames {
 			if count, isOld := record[state+"_data_files_count"]; isOld {
 				record[state+"_files_count"] = count
@@ -129,7 +104,7 @@ func (t *table) entries(ctx context.Context, m *metadata, of manifest) (list []e
 	}
 	var stored []avro.SchemaField
 	location := text(of["manifest_path"])
-	err = t.readRecords(ctx, location, func(in *ocf.Reader, record object) error {
+	err = lake.ReadRecords(ctx, t.Files, location, func(in *ocf.Reader, record object) error {
 		if stored == nil {
 			stored = append([]avro.SchemaField{}, fieldsOf(fieldsOf(in.Schema().Root().Fields, "data_file"), "partition")...)
 		}
@@ -193,7 +168,7 @@ func fromAvro(t *hivetype.Type, value any) []byte {
 	case bool:
 		return []byte{map[bool]byte{true: 1}[x]}
 	case int32, int64:
-		return appendInteger(nil, t, number(x))
+		return lake.AppendInteger(nil, t, number(x))
 	case float32:
 		if t.Value.Kind == plugins.KindFloat32 {
 			return binary.LittleEndian.AppendUint32(nil, math.Float32bits(x))
@@ -202,15 +177,15 @@ func fromAvro(t *hivetype.Type, value any) []byte {
 	case float64:
 		return binary.LittleEndian.AppendUint64(nil, math.Float64bits(x))
 	case time.Duration:
-		return appendInteger(nil, t, x.Microseconds())
+		return lake.AppendInteger(nil, t, x.Microseconds())
 	case time.Time:
-		if isInt32(t) {
-			return appendInteger(nil, t, since1970("day", x.UnixMicro()))
+		if lake.IsInt32(t) {
+			return lake.AppendInteger(nil, t, since1970("day", x.UnixMicro()))
 		}
-		return appendInteger(nil, t, x.UnixMicro())
+		return lake.AppendInteger(nil, t, x.UnixMicro())
 	case *big.Rat:
 		unscaled, _ := new(big.Int).SetString(strings.Replace(x.FloatString(t.Value.Scale), ".", "", 1), 10)
-		return shortest(fixedOf(unscaled, 16))
+		return lake.Shortest(fixedOf(unscaled, 16))
 	case [16]byte:
 		return x[:]
 	case string:

@@ -18,6 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // The schemas of manifests and their lists, with the field ids of the specification.
@@ -73,7 +74,7 @@ func avroType(t *hivetype.Type, isLogical bool) any {
 	c := t.Value
 	stored := object{"type": "fixed", "name": fmt.Sprint("fixed_", t.ID), "size": t.FixedBytes}
 	switch {
-	case isUUID(t):
+	case lake.IsUUID(t):
 		stored["logicalType"] = "uuid"
 	case t.FixedBytes > 0:
 	case c.Kind == plugins.KindDecimal:
@@ -103,18 +104,18 @@ func toAvro(t *hivetype.Type, value []byte) any {
 		return nil
 	case kind == plugins.KindDecimal:
 		return fixedOf(bigOf(value), decimalBytes(t))
-	case kind == plugins.KindBytes || isUUID(t):
+	case kind == plugins.KindBytes || lake.IsUUID(t):
 		return value
 	case kind == plugins.KindString:
 		return string(value)
 	case kind == plugins.KindBool:
 		return value[0] != 0
 	case kind == plugins.KindFloat32:
-		return float32(floatOf(value))
+		return float32(lake.FloatOf(value))
 	case kind == plugins.KindFloat64:
-		return floatOf(value)
+		return lake.FloatOf(value)
 	}
-	return integerOf(value)
+	return lake.IntegerOf(value)
 }
 
 var notInAvroName = lazyregexp.New(`^[0-9]|[^A-Za-z0-9_]`)
@@ -158,7 +159,7 @@ func (t *table) writeRecords(ctx context.Context, location string, stored, decla
 	if err != nil {
 		return 0, fmt.Errorf("encode %s: %w", location, err)
 	}
-	return int64(file.Len()), t.writeFile(ctx, location, file.Bytes())
+	return int64(file.Len()), t.WriteFile(ctx, location, file.Bytes())
 }
 
 // writeManifest lists files of one spec, which are all data or all deletes. Added files inherit their sequence number.
@@ -195,7 +196,7 @@ func (t *table) writeManifest(ctx context.Context, m *metadata, folder string, s
 	location := folder + "/" + uuid.NewString() + "-m0.avro"
 	result := manifest{"manifest_path": location, "partition_spec_id": int64(spec.ID), "content": content, "added_snapshot_id": snapshot,
 		"sequence_number": int64(math.MaxInt64), "min_sequence_number": lowest, "partitions": summaries}
-	if slices.ContainsFunc(types.Parts, isUUID) { // engines disagree on their order, and a summary must have bounds
+	if slices.ContainsFunc(types.Parts, lake.IsUUID) { // engines disagree on their order, and a summary must have bounds
 		result["partitions"] = nil
 	}
 	for status, name := range stateNames {

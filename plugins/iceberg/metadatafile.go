@@ -13,18 +13,17 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/tidwall/gjson"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // The Hive and Hadoop catalogues only point to a metadata file. Their client must write it.
 
-const maxMetadataBytes = 256 << 20
-
 func (t *table) readMetadata(ctx context.Context, file string) (*metadata, error) {
-	text, err := t.readFile(ctx, file)
+	text, err := t.ReadFile(ctx, file)
 	if bytes.HasPrefix(text, []byte{0x1f, 0x8b}) {
 		var packed *gzip.Reader
 		if packed, err = gzip.NewReader(bytes.NewReader(text)); err == nil {
-			text, err = io.ReadAll(io.LimitReader(packed, maxMetadataBytes))
+			text, err = io.ReadAll(io.LimitReader(packed, lake.MaxMetadataBytes))
 		}
 	}
 	if err != nil {

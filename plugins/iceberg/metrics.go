@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // metrics describe the values of one field. Queries skip files by them, so a wrong bound loses rows.
@@ -22,13 +23,13 @@ func (m *metrics) addValue(t *hivetype.Type, value []byte) {
 	switch {
 	case value == nil:
 		m.nulls++
-	case isFloat(t.Value.Kind) && math.IsNaN(floatOf(value)):
+	case lake.IsFloat(t.Value.Kind) && math.IsNaN(lake.FloatOf(value)):
 		m.nans++
 	case m.lower == nil:
 		m.lower, m.upper = append([]byte{}, value...), append([]byte{}, value...)
-	case compareValues(t, value, m.lower) < 0:
+	case lake.CompareValues(t, value, m.lower) < 0:
 		m.lower = append(m.lower[:0], value...)
-	case compareValues(t, value, m.upper) > 0:
+	case lake.CompareValues(t, value, m.upper) > 0:
 		m.upper = append(m.upper[:0], value...)
 	}
 }
@@ -36,15 +37,15 @@ func (m *metrics) addValue(t *hivetype.Type, value []byte) {
 func (m *metrics) addVector(t *hivetype.Type, v *plugins.Vector) {
 	value := make([]byte, 0, 64)
 	if len(v.Ints) > 0 && v.Nulls == 0 && v.Kind != plugins.KindBool {
-		m.addValue(t, appendInteger(value, t, slices.Min(v.Ints)))
-		m.addValue(t, appendInteger(value, t, slices.Max(v.Ints)))
+		m.addValue(t, lake.AppendInteger(value, t, slices.Min(v.Ints)))
+		m.addValue(t, lake.AppendInteger(value, t, slices.Max(v.Ints)))
 		return
 	}
 	for row := range v.Len() {
 		if v.IsNull(row) {
 			m.nulls++
 		} else {
-			value = appendValue(value[:0], t, v, row)
+			value = lake.AppendValue(value[:0], t, v, row)
 			m.addValue(t, value)
 		}
 	}
@@ -66,7 +67,7 @@ func (m *metrics) addTo(details object, t *hivetype.Type, rows int64, hasBounds 
 	}
 	add("value_counts", rows)
 	add("null_value_counts", m.nulls)
-	if isFloat(t.Value.Kind) {
+	if lake.IsFloat(t.Value.Kind) {
 		add("nan_value_counts", m.nans)
 	}
 	if !hasBounds || m.lower == nil || m.nans > 0 || t.FixedBytes > 0 {

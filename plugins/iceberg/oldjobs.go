@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // adoptOldSettings gives the settings the meaning that they have in Addax or ChunJun. It may be repeated.
@@ -53,7 +54,7 @@ func (w *writer) matchByPosition(d *design, columns []plugins.Column) error {
 				"the list %q is not supported: Addax fills it by cutting a text at its commas", d.fields[i].Name)
 		}
 	}
-	d.written = upTo(len(columns))
+	d.written = lake.UpTo(len(columns))
 	return nil
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // With KEY=VALUE in the setting partition, a run loads only the rows that have this value. The table must be partitioned by
@@ -50,7 +51,7 @@ func (m *metadata) filterOf(part plugins.Part, spec partitionSpec) (partFilter, 
 		if err != nil {
 			return nil, err
 		}
-		filter[at] = appendValue(nil, types.Parts[at], value, 0)
+		filter[at] = lake.AppendValue(nil, types.Parts[at], value, 0)
 	}
 	return filter, nil
 }
@@ -136,7 +137,7 @@ var _ rowsync.PartRemover = (*writer)(nil)
 
 // RemovePart implements rowsync.PartRemover. It commits a snapshot of its own.
 func (w *writer) RemovePart(ctx context.Context, part plugins.Part) error {
-	return commitBackoff.Do(ctx, func(err error) bool { return errors.Is(err, errConflict) }, func() error {
+	return commitBackoff.Do(ctx, func(err error) bool { return errors.Is(err, lake.ErrConflict) }, func() error {
 		w.shared.reloadNext()
 		if err := w.load(ctx); err != nil {
 			return err

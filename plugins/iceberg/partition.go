@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 type partitionSpec struct {
@@ -104,10 +105,10 @@ func (p partitionField) transformOf(t *hivetype.Type) transform {
 	case t.Nesting != hivetype.Primitive:
 	case name == "identity":
 		return func(value []byte) []byte { return value }
-	case name == "bucket" && width > 0 && kind != plugins.KindBool && !isFloat(kind):
+	case name == "bucket" && width > 0 && kind != plugins.KindBool && !lake.IsFloat(kind):
 		return func(value []byte) []byte {
 			if !isBytes {
-				value = binary.LittleEndian.AppendUint64(value[:0], uint64(integerOf(value)))
+				value = binary.LittleEndian.AppendUint64(value[:0], uint64(lake.IntegerOf(value)))
 			}
 			return binary.LittleEndian.AppendUint32(value[:0], murmur3.Sum32(value)&math.MaxInt32%uint32(width))
 		}
@@ -115,7 +116,7 @@ func (p partitionField) transformOf(t *hivetype.Type) transform {
 		return func(value []byte) []byte { return truncate(t, value, width) }
 	case name == "hour" && isTime, (name == "day" || name == "month" || name == "year") && (isTime || kind == plugins.KindDate):
 		return func(value []byte) []byte {
-			micros := integerOf(value)
+			micros := lake.IntegerOf(value)
 			if !isTime {
 				micros *= microsPerDay
 			}
@@ -144,10 +145,10 @@ func since1970(unit string, micros int64) int64 {
 func truncate(t *hivetype.Type, value []byte, width int64) []byte {
 	switch t.Value.Kind {
 	case plugins.KindInt64:
-		return appendInteger(value[:0], t, roundDown(integerOf(value), width))
+		return lake.AppendInteger(value[:0], t, roundDown(lake.IntegerOf(value), width))
 	case plugins.KindDecimal:
 		n := bigOf(value)
-		return shortest(fixedOf(n.Sub(n, new(big.Int).Mod(n, big.NewInt(width))), 16))
+		return lake.Shortest(fixedOf(n.Sub(n, new(big.Int).Mod(n, big.NewInt(width))), 16))
 	case plugins.KindBytes:
 		return value[:min(int64(len(value)), width)]
 	}

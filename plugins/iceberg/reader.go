@@ -19,6 +19,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // reader reads one snapshot. A position is the index of a task in its split, and the number of the next row in that file.
@@ -31,7 +32,7 @@ type reader struct {
 
 	scan    scan
 	task    int
-	in      *fileReader // nil between tasks
+	in      *lake.FileReader // nil between tasks
 	deleted *roaring64.Bitmap
 	// increment is nil until findRange.
 	increment *snapshotRange
@@ -203,20 +204,20 @@ func (r *reader) readChunk(ctx context.Context, b *plugins.Batch) (err error) {
 		if r.in, err = r.openTask(ctx, &r.scan, task, r.scan.Fields); err != nil {
 			return err
 		}
-		r.deleted.AddRange(uint64(r.in.first), uint64(task.From))
+		r.deleted.AddRange(uint64(r.in.First), uint64(task.From))
 	}
-	if err := r.in.next(b.MaxRows, b.MaxBytes); err != nil {
+	if err := r.in.Next(b.MaxRows, b.MaxBytes); err != nil {
 		return err
 	}
 	if r.takeChunk(b); b.RowsRead() > 0 {
-		b.BytesRead, b.Position = r.in.chunk.BytesRead, plugins.Position(fmt.Sprintf("%d:%d", r.task, r.in.number(r.in.chunk.Rows)))
+		b.BytesRead, b.Position = r.in.Chunk.BytesRead, plugins.Position(fmt.Sprintf("%d:%d", r.task, r.in.Number(r.in.Chunk.Rows)))
 	}
 	return nil
 }
 
 // takeChunk moves the rows that are not deleted into an empty batch.
 func (r *reader) takeChunk(b *plugins.Batch) {
-	chunk, refused := &r.in.chunk, r.in.refused.Rows()
+	chunk, refused := &r.in.Chunk, r.in.Refused.Rows()
 	if len(refused) == 0 && r.deleted.IsEmpty() {
 		for i := range chunk.Columns {
 			b.Columns[i], chunk.Columns[i] = chunk.Columns[i], b.Columns[i]
@@ -225,8 +226,8 @@ func (r *reader) takeChunk(b *plugins.Batch) {
 		return
 	}
 	for row := range chunk.Rows {
-		isDeleted := r.deleted.Contains(r.in.number(row))
-		if r.in.refused.Has(row) {
+		isDeleted := r.deleted.Contains(r.in.Number(row))
+		if r.in.Refused.Has(row) {
 			if !isDeleted {
 				b.Refuse(refused[0], 0)
 			}
@@ -242,7 +243,7 @@ func (r *reader) takeChunk(b *plugins.Batch) {
 
 func (r *reader) endTask() {
 	if r.in != nil {
-		r.in.close()
+		r.in.Close()
 		r.in = nil
 	}
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // restCatalog is a client of the REST protocol of Iceberg.
@@ -166,7 +167,7 @@ func (c *restCatalog) request(ctx context.Context, method, address string, heade
 	response, err := c.client.Do(request)
 	if err == nil {
 		defer response.Body.Close()
-		body, err = io.ReadAll(io.LimitReader(response.Body, maxMetadataBytes))
+		body, err = io.ReadAll(io.LimitReader(response.Body, lake.MaxMetadataBytes))
 	}
 	e := &plugins.Error{Class: plugins.Fatal, Op: "ask the catalog " + request.URL.Host, Err: err}
 	if errors.As(err, new(*tls.CertificateVerificationError)) {
@@ -314,7 +315,7 @@ func (c *restCatalog) commit(ctx context.Context, base *metadata, change change)
 	}
 	answer, status, err := c.call(ctx, http.MethodPost, c.tablePath, object{"requirements": requirements, "updates": updates})
 	if status == http.StatusConflict {
-		return nil, errConflict
+		return nil, lake.ErrConflict
 	} else if err != nil {
 		return nil, err
 	}
@@ -327,11 +328,11 @@ func (c *restCatalog) commit(ctx context.Context, base *metadata, change change)
 func (c *restCatalog) guardRefs(ctx context.Context, expired []int64) (requirements []object, _ error) {
 	m, err := c.load(ctx)
 	if m == nil {
-		return nil, cmp.Or(err, errConflict)
+		return nil, cmp.Or(err, lake.ErrConflict)
 	}
 	named := m.namedSnapshots()
 	if slices.ContainsFunc(expired, func(id int64) bool { return named[id] != "" }) {
-		return nil, errConflict
+		return nil, lake.ErrConflict
 	}
 	for name, ref := range m.Refs {
 		if name != "main" {

@@ -1,18 +1,15 @@
 package iceberg
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"path"
 	"slices"
-	"strconv"
 
-	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // A run has one folder among the data of the table. Beside its files that has the manifest of each unit, and the fence.
@@ -27,11 +24,8 @@ func (w *writer) runFolder(m *metadata) string {
 	return m.folder("data") + "/" + runFolderName(w.snapshotID())
 }
 
-// fences is the folder with an empty file for each generation, and for each attempt that a generation has adopted.
-func (w *writer) fences(m *metadata) string { return w.runFolder(m) + "/_fence" }
-
-func adoptionName(generation int64, a plugins.Attempt) string {
-	return fmt.Sprintf("%d-adopts-%d-%d-%d", generation, a.Generation, a.Split.ID, a.Number)
+func (w *writer) fence(m *metadata) lake.Fence {
+	return lake.Fence{Files: w.Files, RunFolder: w.runFolder(m)}
 }
 
 // Prepare implements plugins.Committer. It creates a missing table.
@@ -49,10 +43,10 @@ func (w *writer) Prepare(ctx context.Context) error {
 		return err
 	}
 	m = w.design.metadata
-	if err := errors.Join(w.makeFolder(ctx, w.fences(m)), w.makeFolder(ctx, m.folder("metadata"))); err != nil {
+	if err := w.MakeFolder(ctx, m.folder("metadata")); err != nil {
 		return err
 	}
-	return w.writeFile(ctx, w.fences(m)+"/0", nil)
+	return w.fence(m).Prepare(ctx)
 }
 
 // Fence implements plugins.Committer.
@@ -61,31 +55,7 @@ func (w *writer) Fence(ctx context.Context, generation int64, adopted []plugins.
 	if m == nil {
 		return err
 	}
-	if entries, err := w.listFolder(ctx, w.fences(m)); len(entries) == 0 {
-		return err // the run has ended
-	}
-	for _, a := range adopted {
-		if err := w.writeFile(ctx, w.fences(m)+"/"+adoptionName(generation, a), nil); err != nil {
-			return err
-		}
-	}
-	return w.writeFile(ctx, fmt.Sprintf("%s/%d", w.fences(m), generation), nil)
-}
-
-func (w *writer) checkFence(ctx context.Context, a plugins.Attempt) error {
-	entries, err := w.listFolder(ctx, w.fences(w.design.metadata))
-	if len(entries) == 0 {
-		return cmp.Or(err, fault.Fatal(plugins.ReasonGone, remedy.Hint("%s", remedy.NewRun), "the folder %s was deleted", w.runFolder(w.design.metadata)))
-	}
-	var newest int64
-	for _, e := range entries {
-		generation, _ := strconv.ParseInt(e.Name, 10, 64) // 0 for an adoption
-		newest = max(newest, generation)
-	}
-	if newest > a.Generation && !slices.ContainsFunc(entries, func(e fsys.Info) bool { return e.Name == adoptionName(newest, a) }) {
-		return fault.Fatal(plugins.ReasonFenced, "", "generation %d has taken the run over", newest)
-	}
-	return nil
+	return w.fence(m).Raise(ctx, generation, adopted)
 }
 
 func (w *writer) audit(ctx context.Context, units []plugins.Manifest) error {
@@ -106,7 +76,7 @@ func (w *writer) audit(ctx context.Context, units []plugins.Manifest) error {
 
 // requireFiles notices that remove_orphan_files has deleted files of a run that stood still.
 func (w *writer) requireFiles(ctx context.Context, files []string) error {
-	entries, err := w.listFolder(ctx, w.runFolder(w.design.metadata))
+	entries, err := w.ListFolder(ctx, w.runFolder(w.design.metadata))
 	found := map[string]bool{}
 	for _, e := range entries {
 		found[e.Name] = true
@@ -120,13 +90,13 @@ func (w *writer) requireFiles(ctx context.Context, files []string) error {
 // cleanFolder removes all but the committed files.
 func (w *writer) cleanFolder(ctx context.Context, folder string, committed []string) error {
 	if len(committed) == 0 {
-		return w.remove(ctx, folder)
+		return w.RemoveAll(ctx, folder)
 	}
 	kept := setOf(committed)
-	entries, err := w.listFolder(ctx, folder)
+	entries, err := w.ListFolder(ctx, folder)
 	for _, e := range entries {
 		if file := folder + "/" + e.Name; err == nil && !kept[file] {
-			err = w.remove(ctx, file)
+			err = w.RemoveAll(ctx, file)
 		}
 	}
 	return err
@@ -159,7 +129,7 @@ func (w *writer) keepCommittedFiles(ctx context.Context) error {
 
 // committedFiles returns the files in the folder of the run that a snapshot reaches.
 func (w *writer) committedFiles(ctx context.Context, m *metadata, folder string) (committed []string, _ error) {
-	entries, err := w.listFolder(ctx, folder)
+	entries, err := w.ListFolder(ctx, folder)
 	if len(entries) == 0 {
 		return nil, err
 	}

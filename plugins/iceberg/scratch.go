@@ -19,7 +19,7 @@ func (w *writer) Scratch(_ context.Context, mark string) (func(context.Context) 
 		if m == nil {
 			return err
 		}
-		files, dir, err := w.locate(ctx, strings.TrimRight(m.Location, "/"))
+		files, dir, err := w.Resolve(ctx, strings.TrimRight(m.Location, "/"))
 		if err != nil {
 			return err
 		}

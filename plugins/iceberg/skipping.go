@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // limit says which values of one field are wanted. A file is skipped if its bounds or its partition show that it has none.
@@ -46,7 +47,7 @@ type bounds struct{ lower, upper []byte }
 
 // canLimit is false for the types whose order differs between engines, or has NaN.
 func canLimit(t *hivetype.Type) bool {
-	return t.Nesting == hivetype.Primitive && t.FixedBytes == 0 && !isFloat(t.Value.Kind) && t.Value.Kind != plugins.KindBool
+	return t.Nesting == hivetype.Primitive && t.FixedBytes == 0 && !lake.IsFloat(t.Value.Kind) && t.Value.Kind != plugins.KindBool
 }
 
 // boundsOf finds those of some fields among the details of a file.
@@ -99,7 +100,7 @@ func lacksPartition(m *metadata, files []entry, limits []*limit) bool {
 	return len(ofPartitions) > 0 && !slices.ContainsFunc(files, isInside)
 }
 
-func (l *limit) compare(a, b []byte) int { return compareValues(l.of, a, b) }
+func (l *limit) compare(a, b []byte) int { return lake.CompareValues(l.of, a, b) }
 
 func (l *limit) missesBounds(file entry) bool {
 	b, ok := file.bounds[l.id]
@@ -186,15 +187,15 @@ func storedForm(t *hivetype.Type, c plugins.Constant, zone *time.Location) []byt
 		return nil
 	case kind == plugins.KindInt64:
 		n, err := strconv.ParseInt(c.Text, 10, 64)
-		if err != nil || isInt32(t) && n != int64(int32(n)) {
+		if err != nil || lake.IsInt32(t) && n != int64(int32(n)) {
 			return nil
 		}
-		return appendInteger(nil, t, n)
+		return lake.AppendInteger(nil, t, n)
 	case kind == plugins.KindString:
 		return append([]byte{}, c.Text...)
 	case kind == plugins.KindDate:
 		if day, err := time.Parse(time.DateOnly, c.Text); err == nil {
-			return appendInteger(nil, t, day.UnixMicro()/microsPerDay)
+			return lake.AppendInteger(nil, t, day.UnixMicro()/microsPerDay)
 		}
 	case kind == plugins.KindDatetime:
 		return storedTime(t, c.Text, time.UTC)
@@ -213,7 +214,7 @@ func storedTime(t *hivetype.Type, text string, zone *time.Location) []byte {
 		}
 		_, before := at.Add(-24 * time.Hour).Zone()
 		if _, after := at.Add(24 * time.Hour).Zone(); before == after {
-			return appendInteger(nil, t, at.UnixMicro())
+			return lake.AppendInteger(nil, t, at.UnixMicro())
 		}
 	}
 	return nil

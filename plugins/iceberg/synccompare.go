@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spill"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // comparison finds the rows in which the files of a run differ from those of the table. It groups their keys on the
@@ -88,7 +89,7 @@ func (n rowNote) append(dst []byte) []byte {
 
 func noteOf(value string) rowNote {
 	b := []byte(value)
-	return rowNote{int(integerOf(b[:4])), uint64(integerOf(b[4:12])), uint64(integerOf(b[12:20])), len(b) > 20}
+	return rowNote{int(lake.IntegerOf(b[:4])), uint64(lake.IntegerOf(b[4:12])), uint64(lake.IntegerOf(b[12:20])), len(b) > 20}
 }
 
 // newComparison compares some files with a snapshot, whose files it also returns.
@@ -210,7 +211,7 @@ func (c *comparison) addKeys(ctx context.Context, batches plugins.KeyBatches, la
 		return err
 	}
 	var refused plugins.Refusals
-	columns := upTo(len(target))
+	columns := lake.UpTo(len(target))
 	return batches(ctx, func(keys *plugins.Batch) (err error) {
 		refused.Reset(keys.Rows)
 		converter.Begin(keys, &refused)
@@ -229,12 +230,12 @@ func (c *comparison) addKeys(ctx context.Context, batches plugins.KeyBatches, la
 
 // wantedPart narrows a file of the table to the rows that may have wanted keys. It reads only the key.
 func (c *comparison) wantedPart(ctx context.Context, file task) (task, error) {
-	part, columns := file, upTo(len(c.design.key))
+	part, columns := file, lake.UpTo(len(c.design.key))
 	part.From, part.To = file.To, 0
 	var key []byte
-	err := c.eachRow(ctx, c.scan, file, pick.At(c.design.fields, c.design.key), func(in *fileReader, row int) error {
-		if key = appendTuple(key[:0], in.row, &in.chunk, row, columns); c.wanted.Contains(c.hashOf(key)) {
-			part.From, part.To = min(part.From, int64(in.number(row))), int64(in.number(row))+1
+	err := c.eachRow(ctx, c.scan, file, pick.At(c.design.fields, c.design.key), func(in *lake.FileReader, row int) error {
+		if key = appendTuple(key[:0], in.Row, &in.Chunk, row, columns); c.wanted.Contains(c.hashOf(key)) {
+			part.From, part.To = min(part.From, int64(in.Number(row))), int64(in.Number(row))+1
 		}
 		return nil
 	})
@@ -254,19 +255,19 @@ func (c *comparison) addFile(ctx context.Context, file int) (err error) {
 	ignored := cmp.Or(c.files[file].ignored, c.files[file].deleted)
 	var key, value []byte
 	var hashes []uint64
-	keyColumns, all, mark := c.SyncKey(), upTo(len(d.written)), slices.Index(d.written, c.mark)
-	return c.eachCompared(ctx, file, task, pick.At(d.fields, d.written), func(in *fileReader, row int) error {
+	keyColumns, all, mark := c.SyncKey(), lake.UpTo(len(d.written)), slices.Index(d.written, c.mark)
+	return c.eachCompared(ctx, file, task, pick.At(d.fields, d.written), func(in *lake.FileReader, row int) error {
 		if row == 0 {
-			hashes = plugins.HashRows(hashes, &in.chunk)
+			hashes = plugins.HashRows(hashes, &in.Chunk)
 		}
-		if ignored.Contains(in.number(row)) {
+		if ignored.Contains(in.Number(row)) {
 			return nil
-		} else if err := in.refusal(row); err != nil {
+		} else if err := in.Refusal(row); err != nil {
 			return err
 		}
-		key = appendTuple(key[:0], in.row, &in.chunk, row, keyColumns)
+		key = appendTuple(key[:0], in.Row, &in.Chunk, row, keyColumns)
 		if keyColumns == nil {
-			value = appendTuple(value[:0], in.row, &in.chunk, row, all)
+			value = appendTuple(value[:0], in.Row, &in.Chunk, row, all)
 			sum := sha256.Sum256(value)
 			key = append(key, sum[:16]...)
 		}
@@ -275,7 +276,7 @@ func (c *comparison) addFile(ctx context.Context, file int) (err error) {
 		} else if c.wanted != nil && !c.wanted.Contains(c.hashOf(key)) {
 			return nil
 		}
-		note := rowNote{file, in.number(row), hashes[row], mark >= 0 && !in.chunk.Columns[mark].IsNull(row)}
+		note := rowNote{file, in.Number(row), hashes[row], mark >= 0 && !in.Chunk.Columns[mark].IsNull(row)}
 		if !isFresh && d.isRebuilt() && c.lacksKey(in, row) {
 			return c.giveUp(note)
 		}
@@ -303,7 +304,7 @@ func (c *comparison) decide(key string, values []string) (err error) {
 	if len(fresh) > 1 && c.design.key != nil {
 		var texts []string
 		for i, value := range splitTuple(key) {
-			texts = append(texts, textOf(c.design.row.Parts[c.design.key[i]], value))
+			texts = append(texts, lake.TextOf(c.design.row.Parts[c.design.key[i]], value))
 		}
 		return fault.Fatal(plugins.ReasonRepeatedKey, remedy.Hint("name a key that is unique in all rows, with %s", remedy.Key.Named("key")), "several rows of the source have the key %.60q", texts)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // The history of a table shows whether only compactions have followed a sync. But maintenance also expires that history.
@@ -85,11 +86,11 @@ func (w *writer) sumRows(ctx context.Context, m *metadata, fields []field) (sum 
 		if err != nil {
 			return 0, err
 		}
-		err = w.eachRow(ctx, s, task, fields, func(in *fileReader, row int) error {
+		err = w.eachRow(ctx, s, task, fields, func(in *lake.FileReader, row int) error {
 			if row == 0 {
-				hashes = plugins.HashRows(hashes, &in.chunk)
+				hashes = plugins.HashRows(hashes, &in.Chunk)
 			}
-			if !deleted.Contains(in.number(row)) {
+			if !deleted.Contains(in.Number(row)) {
 				sum += hashes[row]
 			}
 			return nil

@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/spill"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 func (w *writer) syncInfo() plugins.SyncInfo {
@@ -153,7 +154,7 @@ type rowSink struct {
 
 func (w *writer) openRowSink(ctx context.Context) (*rowSink, error) {
 	d := w.design
-	files, err := w.newDataFiles(upTo(len(d.fields)))
+	files, err := w.newDataFiles(lake.UpTo(len(d.fields)))
 	if err != nil {
 		return nil, err
 	}
@@ -171,11 +172,11 @@ func (s *rowSink) endRow(ctx context.Context, bytes int) error {
 	return s.flush(ctx, false)
 }
 
-func (s *rowSink) copyRow(ctx context.Context, in *fileReader, row int) error {
+func (s *rowSink) copyRow(ctx context.Context, in *lake.FileReader, row int) error {
 	for column := range s.columns {
-		s.batch.Columns[column].Append(&in.chunk.Columns[column], row)
+		s.batch.Columns[column].Append(&in.Chunk.Columns[column], row)
 	}
-	return s.endRow(ctx, int(in.chunk.BytesRead)/in.chunk.Rows)
+	return s.endRow(ctx, int(in.Chunk.BytesRead)/in.Chunk.Rows)
 }
 
 func (s *rowSink) flush(ctx context.Context, isLast bool) error {
@@ -188,7 +189,7 @@ func (s *rowSink) flush(ctx context.Context, isLast bool) error {
 
 // writeChangedRows returns the data files that the table gets. A file of the run whose rows are all needed stays as it is.
 func (c *comparison) writeChangedRows(ctx context.Context, fresh []entry) (added []entry, _ error) {
-	d, all := c.design, upTo(len(c.design.fields))
+	d, all := c.design, lake.UpTo(len(c.design.fields))
 	sink, err := c.openRowSink(ctx)
 	if err != nil {
 		return nil, err
@@ -210,11 +211,11 @@ func (c *comparison) writeChangedRows(ctx context.Context, fresh []entry) (added
 			added = append(added, fresh[i])
 			continue
 		}
-		err := c.eachCompared(ctx, i, c.scan.Tasks[i], d.fields, func(in *fileReader, row int) error {
-			if f.merged.Contains(in.number(row)) {
-				version := append(appendTuple(nil, d.row, &in.chunk, row, all), map[bool]byte{true: 1}[isFresh])
-				return cmp.Or(in.refusal(row), versions.Add(appendTuple(nil, d.row, &in.chunk, row, d.key), version))
-			} else if !isFresh || !f.changed.Contains(in.number(row)) {
+		err := c.eachCompared(ctx, i, c.scan.Tasks[i], d.fields, func(in *lake.FileReader, row int) error {
+			if f.merged.Contains(in.Number(row)) {
+				version := append(appendTuple(nil, d.row, &in.Chunk, row, all), map[bool]byte{true: 1}[isFresh])
+				return cmp.Or(in.Refusal(row), versions.Add(appendTuple(nil, d.row, &in.Chunk, row, d.key), version))
+			} else if !isFresh || !f.changed.Contains(in.Number(row)) {
 				return nil
 			}
 			return sink.copyRow(ctx, in, row)
@@ -240,10 +241,10 @@ func (c *comparison) merge(ctx context.Context, sink *rowSink, versions []string
 			values[i] = fresh[i]
 		}
 	} else {
-		values[c.mark] = appendInteger(nil, d.row.Parts[c.mark], time.Now().Truncate(time.Second).UnixMicro())
+		values[c.mark] = lake.AppendInteger(nil, d.row.Parts[c.mark], time.Now().Truncate(time.Second).UnixMicro())
 	}
 	for i, value := range values {
-		loadValue(&sink.batch.Columns[i], d.row.Parts[i], value)
+		lake.LoadValue(&sink.batch.Columns[i], d.row.Parts[i], value)
 	}
 	return sink.endRow(ctx, len(first)+len(last))
 }
@@ -255,7 +256,7 @@ func (c *comparison) writeDeletes(ctx context.Context, live []entry, added *[]en
 	if err != nil {
 		return nil, err
 	}
-	out := &fileWriter{w: c.writer, row: row, given: upTo(len(columns)), closed: added}
+	out := &fileWriter{w: c.writer, row: row, given: lake.UpTo(len(columns)), closed: added}
 	defer out.Discard(nil)
 	b, changed := plugins.NewBatch(columns), map[string]bool{}
 	for i := c.fresh; i < len(c.files); i++ {

@@ -7,13 +7,14 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // A sync that rebuilds its table replaces all files. It reads the old rows in the new types, so that it can match them
 // with those of the run, and write again what only the table has.
 
 // eachCompared is eachRow for some fields of a compared file. An old value that its new type cannot hold is NULL.
-func (c *comparison) eachCompared(ctx context.Context, file int, part task, fields []field, visit func(*fileReader, int) error) error {
+func (c *comparison) eachCompared(ctx context.Context, file int, part task, fields []field, visit func(*lake.FileReader, int) error) error {
 	if file < c.fresh || !c.design.isRebuilt() {
 		return c.eachRow(ctx, c.scan, part, fields, visit)
 	}
@@ -28,23 +29,23 @@ func (c *comparison) eachCompared(ctx context.Context, file int, part task, fiel
 		}
 		stored[i].Required = false
 	}
-	return c.eachRow(ctx, c.scan, part, stored, func(in *fileReader, row int) error {
+	return c.eachRow(ctx, c.scan, part, stored, func(in *lake.FileReader, row int) error {
 		if row > 0 {
 			return visit(in, row)
 		}
-		in.row = types
-		c.unfit = make([]string, in.chunk.Rows)
+		in.Row = types
+		c.unfit = make([]string, in.Chunk.Rows)
 		for i, f := range fields {
 			if f.ID == stored[i].ID {
 				continue
 			}
-			if c.takesArrayTexts(in.columns[i], f) {
-				if err := hivetype.SpellArrays(&in.chunk.Columns[i], in.columns[i]); err != nil {
+			if c.takesArrayTexts(in.Columns[i], f) {
+				if err := hivetype.SpellArrays(&in.Chunk.Columns[i], in.Columns[i]); err != nil {
 					return err
 				}
 				continue
 			}
-			if err := c.retype(&in.chunk.Columns[i], c.asArrays(in.columns[i], f), columns[i], types.Parts[i]); err != nil {
+			if err := c.retype(&in.Chunk.Columns[i], c.asArrays(in.Columns[i], f), columns[i], types.Parts[i]); err != nil {
 				return err
 			}
 		}
@@ -75,12 +76,12 @@ func (c *comparison) retype(v *plugins.Vector, from, to plugins.Column, t *hivet
 		switch {
 		case !refused.Has(row) && v.IsNull(row):
 			next.AppendNull()
-		case refused.Has(row) || !canConvert || misfit(values, v, row) != "":
+		case refused.Has(row) || !canConvert || lake.Misfit(values, v, row) != "":
 			c.unfit[row] = to.Name
 			next.AppendNull()
 		default:
-			value = appendValue(value[:0], t, v, row)
-			loadValue(&next, t, value)
+			value = lake.AppendValue(value[:0], t, v, row)
+			lake.LoadValue(&next, t, value)
 		}
 	}
 	*v = next
@@ -88,9 +89,9 @@ func (c *comparison) retype(v *plugins.Vector, from, to plugins.Column, t *hivet
 }
 
 // lacksKey reports whether an old row has no value for a column of the new key. The chunk has the written columns.
-func (c *comparison) lacksKey(in *fileReader, row int) bool {
+func (c *comparison) lacksKey(in *lake.FileReader, row int) bool {
 	for i, at := range c.design.written {
-		if c.design.fields[at].Required && in.chunk.Columns[i].IsNull(row) {
+		if c.design.fields[at].Required && in.Chunk.Columns[i].IsNull(row) {
 			return true
 		}
 	}
@@ -132,8 +133,8 @@ func (c *comparison) carryRows(ctx context.Context, file int, sink *rowSink) err
 	if f.kept.IsEmpty() && (f.unmatched.IsEmpty() || !d.hasOwnColumns()) {
 		return nil
 	}
-	return c.eachCompared(ctx, file, c.scan.Tasks[file], d.fields, func(in *fileReader, row int) error {
-		number := in.number(row)
+	return c.eachCompared(ctx, file, c.scan.Tasks[file], d.fields, func(in *lake.FileReader, row int) error {
+		number := in.Number(row)
 		if f.unmatched.Contains(number) {
 			return c.checkOwnValues(in, row)
 		}
@@ -145,7 +146,7 @@ func (c *comparison) carryRows(ctx context.Context, file int, sink *rowSink) err
 				return err
 			}
 		}
-		if err := in.refusal(row); err != nil || f.merged.Contains(number) {
+		if err := in.Refusal(row); err != nil || f.merged.Contains(number) {
 			return err
 		}
 		return sink.copyRow(ctx, in, row)
@@ -153,9 +154,9 @@ func (c *comparison) carryRows(ctx context.Context, file int, sink *rowSink) err
 }
 
 // checkOwnValues refuses to give up a row with a value that only the table has.
-func (c *comparison) checkOwnValues(in *fileReader, row int) error {
+func (c *comparison) checkOwnValues(in *lake.FileReader, row int) error {
 	for i, f := range c.design.fields {
-		if !in.chunk.Columns[i].IsNull(row) && !slices.Contains(c.design.written, i) {
+		if !in.Chunk.Columns[i].IsNull(row) && !slices.Contains(c.design.written, i) {
 			return c.refuseLoss(c.design, fmt.Sprintf("the values of %q, because the new key is missing or repeated in the old rows", f.Name))
 		}
 	}

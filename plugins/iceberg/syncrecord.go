@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // recordProperty has a storedRecord. It is committed with the rows.
@@ -71,7 +72,7 @@ func (m *metadata) recordDigest() string {
 
 // stored returns the newest record.
 func (t *table) stored(ctx context.Context, m *metadata) (storedRecord, error) {
-	text, err := t.readFile(ctx, m.folder("metadata")+"/"+laterRecordFile)
+	text, err := t.ReadFile(ctx, m.folder("metadata")+"/"+laterRecordFile)
 	var later laterRecord
 	if err == nil && json.Unmarshal(text, &later) == nil && later.Follows == m.recordDigest() {
 		return later.Record, nil
@@ -88,7 +89,7 @@ func (t *table) storeAlone(ctx context.Context, m *metadata, r storedRecord) err
 		_, err := t.catalog.commit(ctx, m, change{properties: r.properties()})
 		return err
 	}
-	return t.replaceFile(ctx, m.folder("metadata")+"/"+laterRecordFile, []byte(jsonOf(laterRecord{m.recordDigest(), r})))
+	return t.ReplaceFile(ctx, m.folder("metadata")+"/"+laterRecordFile, []byte(jsonOf(laterRecord{m.recordDigest(), r})))
 }
 
 var _ plugins.SyncTarget = (*writer)(nil)
@@ -112,7 +113,7 @@ func (w *writer) LoadRecord(ctx context.Context) (plugins.SyncRecord, error) {
 
 // SwapRecord implements plugins.SyncTarget. The record stays tied to its snapshot, or to a later one with the same rows.
 func (w *writer) SwapRecord(ctx context.Context, c plugins.RecordChange) error {
-	return commitBackoff.Do(ctx, func(err error) bool { return errors.Is(err, errConflict) }, func() error {
+	return commitBackoff.Do(ctx, func(err error) bool { return errors.Is(err, lake.ErrConflict) }, func() error {
 		if !w.shared.hasJustCommitted() {
 			w.shared.reloadNext()
 		}

@@ -71,14 +71,14 @@ func (w *writer) compareUnit(ctx context.Context, fresh []entry) (needed []entry
 	}
 	for _, e := range fresh {
 		if !slices.ContainsFunc(needed, func(n entry) bool { return n.Path == e.Path }) && err == nil {
-			err = w.remove(ctx, e.Path)
+			err = w.RemoveAll(ctx, e.Path)
 		}
 	}
 	if err != nil {
 		return nil, "", err
 	}
 	findings = uuid.NewString() + ".json"
-	return needed, findings, w.writeFile(ctx, w.runFolder(d.metadata)+"/"+findings, []byte(jsonOf(found)))
+	return needed, findings, w.WriteFile(ctx, w.runFolder(d.metadata)+"/"+findings, []byte(jsonOf(found)))
 }
 
 func (c *comparison) isWorthComparing() bool {
@@ -152,7 +152,7 @@ func (w *writer) loadFindings(ctx context.Context, units []plugins.Manifest) (*s
 			continue
 		}
 		location := w.runFolder(w.design.metadata) + "/" + name
-		text, err := w.readFile(ctx, location)
+		text, err := w.ReadFile(ctx, location)
 		if err != nil {
 			return nil, err
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // catalog finds and changes the metadata of the job's table.
@@ -23,7 +24,7 @@ type catalog interface {
 	load(ctx context.Context) (*metadata, error)
 	// create does nothing if it exists.
 	create(ctx context.Context, want *metadata) error
-	// commit returns errConflict if the table has changed since base. After any error the outcome is unknown.
+	// commit returns lake.ErrConflict if the table has changed since base. After any error the outcome is unknown.
 	// It returns the new metadata, or nil if the catalogue does not tell it.
 	commit(ctx context.Context, base *metadata, c change) (*metadata, error)
 	// drop does nothing if the table is missing.
@@ -33,15 +34,13 @@ type catalog interface {
 	close() error
 }
 
-var errConflict = errors.New("another commit was faster")
-
 // table gives access to the catalogue and the files of the job's table.
 type table struct {
 	*Address
+	lake.Files
 	catalog catalog
 	// shared is the catalog of a writer of a run; otherwise it is nil.
 	shared *sharingCatalog
-	find   fsys.Find
 	// storeKeys returns the settings of S3 that the catalogue hands out for a location. It may be nil.
 	storeKeys func(ctx context.Context, location string) (map[string]string, error)
 	// isWritten is set by a writer. isInPlace says that a Hadoop catalogue has found the table where its metadata says.
@@ -50,13 +49,14 @@ type table struct {
 }
 
 func (s services) table(a *Address) *table {
-	t := &table{Address: a, find: s.find}
+	t := &table{Address: a}
+	t.Files = lake.Files{Find: s.find, Settings: t.settingsFor}
 	switch a.CatalogType {
 	case catalogREST:
 		rest := &restCatalog{Address: a}
 		t.catalog, t.storeKeys = rest, rest.storeKeys
 	case catalogHive:
-		t.catalog = &hiveCatalog{table: t, connect: s.connect}
+		t.catalog = &hiveCatalog{table: t, Metastore: lake.Metastore{Connect: s.connect, Address: a.URI, Config: a.HadoopConfig}}
 	default:
 		t.catalog = hadoopCatalog{t}
 	}
@@ -80,75 +80,23 @@ func (t *table) existing(ctx context.Context, reason plugins.Reason) (*metadata,
 	return m, err
 }
 
-// locate returns the file system of a location, and the name in it.
-func (t *table) locate(ctx context.Context, location string) (fsys.FS, string, error) {
+// settingsFor is lake.Files.Settings.
+func (t *table) settingsFor(ctx context.Context, location string) (map[string]string, error) {
 	settings := map[string]string{}
 	if t.storeKeys != nil && strings.HasPrefix(location, "s3") {
 		keys, err := t.storeKeys(ctx, location)
 		if err != nil {
-			return nil, "", err
+			return nil, err
 		}
 		maps.Copy(settings, keys)
 	}
 	maps.Copy(settings, hadoopconfig.Flatten(t.HadoopConfig))
-	opener, err := t.find(fsys.Settings{Hadoop: settings})
-	if err != nil {
-		return nil, "", err
-	}
-	files, name, err := opener.Open(ctx, location)
-	return files, name, filesource.Classed(location, err)
-}
-
-func (t *table) openFile(ctx context.Context, location string) (fsys.File, error) {
-	files, name, err := t.locate(ctx, location)
-	if err != nil {
-		return nil, err
-	}
-	file, err := files.Open(ctx, name)
-	return file, filesource.Classed(location, err)
-}
-
-func (t *table) readFile(ctx context.Context, location string) ([]byte, error) {
-	files, name, err := t.locate(ctx, location)
-	if err != nil {
-		return nil, err
-	}
-	data, err := fsys.ReadFile(ctx, files, name, maxMetadataBytes)
-	return data, filesource.Classed(location, err)
-}
-
-const filePerm, folderPerm = 0o644, 0o755
-
-// createFile needs the folder.
-func (t *table) createFile(ctx context.Context, location string) (fsys.File, error) {
-	files, name, err := t.locate(ctx, location)
-	if err != nil {
-		return nil, err
-	}
-	file, err := files.Create(ctx, name, filePerm)
-	return file, filesource.Classed(location, err)
-}
-
-func (t *table) writeFile(ctx context.Context, location string, data []byte) error {
-	file, err := t.createFile(ctx, location)
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(data)
-	return filesource.Classed(location, errors.Join(err, file.Close()))
-}
-
-func (t *table) replaceFile(ctx context.Context, location string, data []byte) error {
-	files, name, err := t.locate(ctx, location)
-	if err != nil {
-		return err
-	}
-	return filesource.Classed(location, fsys.ReplaceFile(ctx, files, name, data, filePerm))
+	return settings, nil
 }
 
 // removeFile does nothing if the file is missing. It also removes the folder of a run that this leaves empty.
 func (t *table) removeFile(ctx context.Context, location string) error {
-	files, name, err := t.locate(ctx, location)
+	files, name, err := t.Resolve(ctx, location)
 	if err != nil {
 		return err
 	}
@@ -159,33 +107,4 @@ func (t *table) removeFile(ctx context.Context, location string) error {
 		_ = files.Remove(ctx, path.Dir(name)) // it fails while the folder has files
 	}
 	return nil
-}
-
-func (t *table) makeFolder(ctx context.Context, location string) error {
-	files, name, err := t.locate(ctx, location)
-	if err != nil {
-		return err
-	}
-	return filesource.Classed(location, fsys.MkdirAllShared(ctx, files, name, folderPerm))
-}
-
-// listFolder takes a missing folder for empty.
-func (t *table) listFolder(ctx context.Context, location string) ([]fsys.Info, error) {
-	files, name, err := t.locate(ctx, location)
-	if err != nil {
-		return nil, err
-	}
-	entries, err := files.List(ctx, name)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	return entries, filesource.Classed(location, err)
-}
-
-func (t *table) remove(ctx context.Context, location string) error {
-	files, name, err := t.locate(ctx, location)
-	if err != nil {
-		return err
-	}
-	return filesource.Classed(location, files.RemoveAll(ctx, name))
 }

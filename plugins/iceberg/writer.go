@@ -59,7 +59,7 @@ func (s services) newWriter(config *WriterConfig, setup plugins.Setup) (plugins.
 	w := &writer{table: s.table(&config.Address), services: s, config: config, setup: setup, survey: survey{Snapshot: noSnapshot}}
 	w.isWritten = true
 	if hive, ok := w.catalog.(*hiveCatalog); ok {
-		hive.agent = fmt.Sprintf("weft-%x", w.snapshotID())
+		hive.Agent = fmt.Sprintf("weft-%x", w.snapshotID())
 	}
 	w.shareLoads(s.loads, setup.Run)
 	if setup.Survey == "" {

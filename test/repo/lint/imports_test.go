@@ -40,6 +40,7 @@ var layers = [][]string{
 	{"internal/backend"},
 	{"plugins/all"},
 	{"am", "container"},
+	{"plugins/internal/lake"},
 	{"internal/tablesync", "internal/check", "internal/ui", "internal/ledger/jobledger"},
 	{"internal/jobfile", "internal/abilities"},
 	{"internal/run", "internal/sql", "internal/files", "internal/hadoop"},
@@ -134,7 +135,7 @@ func TestPluginsConform(t *testing.T) {
 	checked := 0
 	for _, doc := range folders {
 		dir := filepath.Dir(doc)
-		if name := filepath.Base(dir); name == "all" || name == "cdc" || name == "plugintest" {
+		if name := filepath.Base(dir); name == "all" || name == "cdc" || name == "lake" || name == "plugintest" {
 			continue
 		}
 		checked++

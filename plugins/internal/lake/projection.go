@@ -1,4 +1,4 @@
-package iceberg
+package lake
 
 import (
 	"bytes"
@@ -13,26 +13,26 @@ import (
 // projection appends the JSON of a nested value, with the fields and names that the table has now.
 type projection func(dst []byte, value gjson.Result) []byte
 
-func projectionOf(stored, want *hivetype.Type, f field) (projection, error) {
+func (r FileRequest) projectionOf(stored, want *hivetype.Type, column string) (projection, error) {
 	isPairs := want.Nesting == hivetype.Map && stored.Nesting == hivetype.Array && len(stored.Parts[0].Parts) == 2 // as Avro stores maps
 	if isPairs {
 		stored = stored.Parts[0]
 	} else if stored.Nesting != want.Nesting {
-		return nil, fault.Fatal(plugins.ReasonSchema, "", "field %q is %s in the file, and %s in the table", f.Name, stored, want)
+		return nil, fault.Fatal(plugins.ReasonSchema, "", "a field of %q is %s in the file, and %s in the table", column, stored, want)
 	} else if want.Nesting == hivetype.Primitive {
 		return leafProjection(stored, want)
 	}
-	parts, places := make([]projection, len(want.Parts)), upTo(len(want.Parts))
+	parts, places := make([]projection, len(want.Parts)), UpTo(len(want.Parts))
 	for i, part := range want.Parts {
 		if want.Nesting == hivetype.Struct {
 			places[i] = partWithID(stored, part.ID)
 		}
 		var err error
 		if places[i] >= 0 {
-			parts[i], err = projectionOf(stored.Parts[places[i]], part, f.Type.parts[i])
+			parts[i], err = r.projectionOf(stored.Parts[places[i]], part, column)
 		} else {
 			var constant *plugins.Vector
-			constant, err = absentValue(f.Type.parts[i], part, nil)
+			constant, err = r.Absent(part, true)
 			parts[i], places[i] = func(dst []byte, _ gjson.Result) []byte { return hivetype.AppendJSON(dst, constant, 0) }, 0
 		}
 		if err != nil {
@@ -85,13 +85,15 @@ func leafProjection(stored, want *hivetype.Type) (projection, error) {
 		if values.Reset(); values.ParseLeaf(hivetype.Unquote([]byte(value.Raw))) != nil {
 			return append(dst, value.Raw...)
 		}
-		binary := appendValue([]byte{}, stored, &values.Leaf, 0)
+		binary := AppendValue([]byte{}, stored, &values.Leaf, 0)
 		if stored.Value.Kind == plugins.KindDate { // it was promoted to a timestamp
-			binary = appendInteger(nil, want, integerOf(binary)*microsPerDay)
+			binary = AppendInteger(nil, want, IntegerOf(binary)*MicrosPerDay)
+		} else if hasMillisOfDay(stored, want) {
+			binary = AppendInteger(nil, want, IntegerOf(binary)*1000)
 		}
 		var v plugins.Vector
 		v.Reset(want.Value.Kind)
-		loadValue(&v, want, binary)
+		LoadValue(&v, want, binary)
 		return hivetype.AppendJSON(dst, &v, 0)
 	}, err
 }

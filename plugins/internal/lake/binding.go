@@ -1,11 +1,7 @@
-package iceberg
+package lake
 
 import (
-	"cmp"
-	"encoding/hex"
-	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/tidwall/gjson"
@@ -33,91 +29,45 @@ type binding struct {
 // numberedFile is a fileformat.TypedFile that knows the ids of its fields.
 type numberedFile interface{ Types() []*hivetype.Type }
 
-func bind(file fileformat.TypedFile, o fileformat.TypedOptions, fields []field, mapping []mappedName, constants map[int][]byte) (*hivetype.Type, *binding, error) {
-	row, columns, err := rowType(fields)
-	if err != nil {
-		return nil, nil, err
-	}
+func bind(file fileformat.TypedFile, o fileformat.TypedOptions, r FileRequest) (_ *binding, err error) {
 	stored := &hivetype.Type{Nesting: hivetype.Struct, Parts: file.(numberedFile).Types()}
 	for _, c := range file.Columns() {
 		stored.Names = append(stored.Names, c.Name)
 	}
 	if i := slices.Index(stored.Parts, nil); i >= 0 {
-		return nil, nil, fault.Fatal(plugins.ReasonSchema, "", "column %q has a type that weft cannot read", stored.Names[i])
+		return nil, fault.Fatal(plugins.ReasonSchema, "", "column %q has a type that weft cannot read", stored.Names[i])
 	}
-	if !slices.ContainsFunc(stored.Parts, func(t *hivetype.Type) bool { return t.ID != 0 }) {
-		if mapping == nil {
-			return nil, nil, fault.Fatal(plugins.ReasonSchema, "set the table's property schema.name-mapping.default", "the file has no field ids, and the table no name mapping")
-		}
-		applyMapping(stored, mapping)
+	if err := r.Identify(stored); err != nil {
+		return nil, err
 	}
-	b := &binding{columns: columns, constants: map[int]*plugins.Vector{}}
+	b := &binding{columns: r.Columns, constants: map[int]*plugins.Vector{}}
 	var from, to []plugins.Column
-	for i, f := range fields {
-		at := partWithID(stored, f.ID)
+	for i, want := range r.Row.Parts {
+		at := partWithID(stored, want.ID)
 		if at < 0 {
-			if b.constants[i], err = absentValue(f, row.Parts[i], constants); err != nil {
-				return nil, nil, err
+			if b.constants[i], err = r.Absent(want, false); err != nil {
+				return nil, err
 			}
 			continue
 		}
-		repaired, repair, err := repairOf(stored.Parts[at], row.Parts[i], f)
+		repaired, repair, err := r.repairOf(stored.Parts[at], want, r.Row.Names[i])
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
-		repaired.Name, repaired.Nullable = f.Name, true
+		repaired.Name, repaired.Nullable = r.Row.Names[i], true
 		b.places, b.targets, b.repairs = append(b.places, at), append(b.targets, i), append(b.repairs, repair)
-		b.from, from, to = append(b.from, file.Columns()[at]), append(from, repaired), append(to, columns[i])
+		b.from, from, to = append(b.from, file.Columns()[at]), append(from, repaired), append(to, r.Columns[i])
 	}
 	b.convert, err = (&typedfile.Source{Options: o, Zone: time.UTC}).NewConversion(from, to)
-	return row, b, err
+	return b, err
 }
 
 func partWithID(t *hivetype.Type, id int) int {
 	return slices.IndexFunc(t.Parts, func(part *hivetype.Type) bool { return part.ID == id })
 }
 
-func applyMapping(t *hivetype.Type, mapping []mappedName) {
-	names := map[hivetype.Nesting][]string{hivetype.Struct: t.Names, hivetype.Array: {"element"}, hivetype.Map: {"key", "value"}}[t.Nesting]
-	for i, part := range t.Parts {
-		for _, mapped := range mapping {
-			if slices.Contains(mapped.Names, names[i]) {
-				part.ID = mapped.ID
-				applyMapping(part, mapped.Fields)
-			}
-		}
-	}
-}
-
-// absentValue returns the value of the partition, or the initial default, or NULL.
-func absentValue(f field, t *hivetype.Type, constants map[int][]byte) (v *plugins.Vector, err error) {
-	v = new(plugins.Vector)
-	v.Reset(t.Column().Kind)
-	value, isConstant := constants[f.ID]
-	initial := gjson.ParseBytes(f.Default)
-	switch text := cmp.Or(initial.Str, strings.Trim(initial.Raw, `"`)); {
-	case isConstant || initial.Type == gjson.Null && !f.Required:
-		loadValue(v, t, value)
-	case initial.Type == gjson.Null || t.Nesting != hivetype.Primitive:
-		err = errors.New("it is required, or has a nested default")
-	case v.Kind == plugins.KindBytes:
-		value, err = hex.DecodeString(text)
-		v.AppendBytes(value)
-	default:
-		var parsed *hivetype.Values
-		if parsed, err = hivetype.NewValues(t); err == nil {
-			parsed.Reset()
-			v, err = &parsed.Leaf, parsed.ParseLeaf([]byte(text))
-		}
-	}
-	if err != nil {
-		return nil, fault.Fatal(plugins.ReasonSchema, "", "the file lacks the field %q: %v", f.Name, err)
-	}
-	return v, nil
-}
-
 // repairOf handles the types that a file stores in another way than the table means them. It returns the column after the repair.
-func repairOf(stored, want *hivetype.Type, f field) (plugins.Column, func(*plugins.Vector), error) {
+func (r FileRequest) repairOf(stored, want *hivetype.Type, name string) (plugins.Column, func(*plugins.Vector), error) {
 	rewrite := func(write func(dst, value []byte) []byte) func(*plugins.Vector) {
 		kind := want.Column().Kind
 		return func(v *plugins.Vector) {
@@ -136,15 +86,27 @@ func repairOf(stored, want *hivetype.Type, f field) (plugins.Column, func(*plugi
 	}
 	switch from, to := stored.Value.Kind, want.Value.Kind; {
 	case want.Nesting != hivetype.Primitive:
-		project, err := projectionOf(stored, want, f)
+		project, err := r.projectionOf(stored, want, name)
 		return want.Column(), rewrite(func(dst, value []byte) []byte { return project(dst, gjson.ParseBytes(value)) }), err
-	case from == plugins.KindBytes && isUUID(want):
-		return want.Value, rewrite(func(dst, value []byte) []byte { return append(dst, textOf(want, value)...) }), nil
+	case from == plugins.KindBytes && IsUUID(want):
+		return want.Value, rewrite(func(dst, value []byte) []byte { return append(dst, TextOf(want, value)...) }), nil
+	case hasMillisOfDay(stored, want):
+		return want.Value, func(v *plugins.Vector) {
+			v.Kind = to
+			for i := range v.Ints {
+				v.Ints[i] *= 1000
+			}
+		}, nil
 	case from == plugins.KindInt64 && to == plugins.KindTime, from == plugins.KindBytes && to == plugins.KindString,
 		from == plugins.KindFloat32 && to == plugins.KindFloat64:
 		return want.Value, func(v *plugins.Vector) { v.Kind = to }, nil
 	}
 	return stored.Column(), nil, nil
+}
+
+// hasMillisOfDay reports whether a file stores a time of day as an integer of 4 bytes, as Paimon does in ORC.
+func hasMillisOfDay(stored, want *hivetype.Type) bool {
+	return stored.Value.Kind == plugins.KindInt64 && stored.Value.Length == 4 && want.Value.Kind == plugins.KindTime
 }
 
 // fill moves the stored values into the chunk, which has its number of rows.
