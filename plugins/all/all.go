@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/hdfs"
 	"github.com/weft-hadoop/weft/plugins/hive"
 	"github.com/weft-hadoop/weft/plugins/iceberg"
+	"github.com/weft-hadoop/weft/plugins/internal/paimon"
 	"github.com/weft-hadoop/weft/plugins/kafka"
 	"github.com/weft-hadoop/weft/plugins/mongodb"
 	"github.com/weft-hadoop/weft/plugins/mysql"
@@ -54,6 +55,7 @@ func List(n Needs) []plugins.Plugin {
 		s3.Plugins(n.Files),
 		[]plugins.Plugin{hbase.Plugin(n.HBase)},
 		[]plugins.Plugin{iceberg.Plugin(n.Files, n.Metastore)},
+		[]plugins.Plugin{paimon.Plugin(n.Files, n.Metastore)},
 		[]plugins.Plugin{clickhouse.Plugin()},
 		[]plugins.Plugin{kafka.Plugin()},
 		[]plugins.Plugin{mongodb.Plugin()},

@@ -209,36 +209,10 @@ func (r *reader) readChunk(ctx context.Context, b *plugins.Batch) (err error) {
 	if err := r.in.Next(b.MaxRows, b.MaxBytes); err != nil {
 		return err
 	}
-	if r.takeChunk(b); b.RowsRead() > 0 {
-		b.BytesRead, b.Position = r.in.Chunk.BytesRead, plugins.Position(fmt.Sprintf("%d:%d", r.task, r.in.Number(r.in.Chunk.Rows)))
+	if r.in.MoveChunk(b, r.deleted); b.RowsRead() > 0 {
+		b.Position = plugins.Position(fmt.Sprintf("%d:%d", r.task, r.in.Number(r.in.Chunk.Rows)))
 	}
 	return nil
-}
-
-// takeChunk moves the rows that are not deleted into an empty batch.
-func (r *reader) takeChunk(b *plugins.Batch) {
-	chunk, refused := &r.in.Chunk, r.in.Refused.Rows()
-	if len(refused) == 0 && r.deleted.IsEmpty() {
-		for i := range chunk.Columns {
-			b.Columns[i], chunk.Columns[i] = chunk.Columns[i], b.Columns[i]
-		}
-		b.Rows = chunk.Rows
-		return
-	}
-	for row := range chunk.Rows {
-		isDeleted := r.deleted.Contains(r.in.Number(row))
-		if r.in.Refused.Has(row) {
-			if !isDeleted {
-				b.Refuse(refused[0], 0)
-			}
-			refused = refused[1:]
-		} else if !isDeleted {
-			for i := range chunk.Columns {
-				b.Columns[i].Append(&chunk.Columns[i], row)
-			}
-			b.Rows++
-		}
-	}
 }
 
 func (r *reader) endTask() {

@@ -31,7 +31,19 @@ type Type struct {
 	// IsRequired says that a writer gets no NULL. FixedBytes is the size of all binary values, or 16 for a text that is a UUID.
 	IsRequired bool
 	FixedBytes int
+	// Times is how a table of Paimon stores the values of a time in Parquet.
+	Times TimeStorage
 }
+
+// TimeStorage is a form of times in Parquet.
+type TimeStorage uint8
+
+// The forms. The options of a writer may turn InMicros into INT96.
+const (
+	InMicros TimeStorage = iota
+	InMillis
+	InInt96
+)
 
 // TypeOf returns the type of a column.
 func TypeOf(c plugins.Column) (*Type, error) {

@@ -33,6 +33,8 @@ type column struct {
 	size int
 	// stamper converts the values of INT96, if it has a zone.
 	stamper hivetype.Stamper
+	// isInMillis says that the values are times without a fraction of a millisecond, and are stored in that unit.
+	isInMillis bool
 
 	// The open page: levels of all values, and those that are not NULL in PLAIN encoding. Bits
 	// are bytes until the page ends.
@@ -116,6 +118,13 @@ func (c *column) add(v *plugins.Vector, from, to int) {
 // append appends values that are not NULL.
 func (c *column) append(v *plugins.Vector, from, to int) {
 	dst := rowblock.Grow(c.values, c.size*(to-from))
+	if c.isInMillis {
+		for _, x := range v.Ints[from:to] {
+			dst = binary.LittleEndian.AppendUint64(dst, uint64(x/1000))[:len(dst)+c.size]
+		}
+		c.values, c.present = dst, c.present+to-from
+		return
+	}
 	switch c.physical {
 	case format.Boolean:
 		for _, x := range v.Ints[from:to] {

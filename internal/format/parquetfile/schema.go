@@ -29,6 +29,20 @@ func leafElement(name string, repetition format.FieldRepetitionType, t *hivetype
 		}
 		return e, nil
 	}
+	millis := format.TimeUnit{Value: &format.MilliSeconds{}}
+	switch {
+	case t.Times == hivetype.InInt96:
+		physical(format.Int96)
+		return e, nil
+	case t.Times == hivetype.InMillis && c.Kind == plugins.KindTime:
+		physical(format.Int32)
+		e.LogicalType.Value = &format.TimeType{IsAdjustedToUTC: true, Unit: millis}
+		return e, nil
+	case t.Times == hivetype.InMillis:
+		physical(format.Int64)
+		e.LogicalType.Value = &format.TimestampType{IsAdjustedToUTC: c.Kind == plugins.KindTimestamp, Unit: millis}
+		return e, nil
+	}
 	if c.Kind == plugins.KindTime && t.ID != 0 { // Hive cannot read it
 		physical(format.Int64)
 		e.LogicalType.Value = &format.TimeType{Unit: format.TimeUnit{Value: &format.MicroSeconds{}}}
@@ -105,6 +119,7 @@ func (w *writer) schemaOf(name string, repetition format.FieldRepetitionType, t 
 		}
 		w.schema = append(w.schema, e)
 		n.column = w.newColumn(e, t.Value, n.levels, path)
+		n.column.isInMillis = t.Times == hivetype.InMillis
 		w.columns = append(w.columns, n.column)
 		return n, nil
 	}

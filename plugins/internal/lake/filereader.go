@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/RoaringBitmap/roaring/v2/roaring64"
+
 	"github.com/weft-hadoop/weft/internal/files/typedfile"
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
@@ -145,4 +147,33 @@ func (r *FileReader) Close() {
 		_ = r.typed.Close() // it only frees memory
 	}
 	_ = r.file.Close() // nothing was written
+}
+
+// MoveChunk moves the rows that are not deleted into an empty batch.
+func (r *FileReader) MoveChunk(b *plugins.Batch, deleted *roaring64.Bitmap) {
+	chunk, refused := &r.Chunk, r.Refused.Rows()
+	if len(refused) == 0 && deleted.IsEmpty() {
+		for i := range chunk.Columns {
+			b.Columns[i], chunk.Columns[i] = chunk.Columns[i], b.Columns[i]
+		}
+		b.Rows, b.BytesRead = chunk.Rows, chunk.BytesRead
+		return
+	}
+	for row := range chunk.Rows {
+		isDeleted := deleted.Contains(r.Number(row))
+		if r.Refused.Has(row) {
+			if !isDeleted {
+				b.Refuse(refused[0], 0)
+			}
+			refused = refused[1:]
+		} else if !isDeleted {
+			for i := range chunk.Columns {
+				b.Columns[i].Append(&chunk.Columns[i], row)
+			}
+			b.Rows++
+		}
+	}
+	if b.RowsRead() > 0 {
+		b.BytesRead = chunk.BytesRead
+	}
 }

@@ -31,6 +31,8 @@ func Misfit(values *hivetype.Values, v *plugins.Vector, row int) string {
 		}
 	case t.FixedBytes > 0 && len(v.Bytes(row)) != t.FixedBytes:
 		return fmt.Sprintf("the value must have %d bytes", t.FixedBytes)
+	case t.Times == hivetype.InMillis && v.Ints[row]%1000 != 0:
+		return "the column holds only milliseconds"
 	case v.Kind == plugins.KindTime && (v.Ints[row] < 0 || v.Ints[row] >= MicrosPerDay):
 		return "the time is not within one day"
 	}
