@@ -37,6 +37,7 @@ var leastSettings = map[string][3]string{
 	"elasticsearch": {`"address": "h:9200", "index": "i"`, `"column": [{"name": "a", "type": "keyword"}]`,
 		`"column": [{"name": "a", "type": "keyword"}]`},
 	"iceberg": {`"uri": "thrift://h:9083", "table": "d.t"`, named, named},
+	"paimon":  {`"uri": "thrift://h:9083", "table": "d.t"`, named, named},
 	"mongodb": {`"address": ["h"], "database": "d", "collection": "c"`, named, named},
 	"kafka": {`"brokers": ["h:9092"], "topic": "t"`, `"increColumn": "offset", "column": [{"name": "_value"}]`,
 		`"column": ["a"], "tableFields": ["a"], "recordsOf": "flinkx"`},

@@ -33,14 +33,18 @@ func TestCellsOfSingleFiles(t *testing.T)     { playGroup(t, singleFiles) }
 func TestCellsOfRemoteFolders(t *testing.T)   { playGroup(t, remoteFolders) }
 func TestCellsOfHive(t *testing.T)            { playGroup(t, hiveTables) }
 func TestCellsOfIcebergAndHBase(t *testing.T) { playGroup(t, icebergAndHBase) }
+func TestCellsOfPaimonVariants(t *testing.T)  { playGroup(t, paimonVariants) }
 func TestCellsOfClickHouse(t *testing.T)      { playGroup(t, clickHouseTables) }
 func TestCellsOfDocumentStores(t *testing.T)  { playGroup(t, documentStores) }
 func TestCellsOfKafka(t *testing.T)           { playGroup(t, topics) }
 
-// Two groups are too slow for one part, so their modes are divided.
+// Three groups are too slow for one part, so their modes are divided.
 
 func TestCellsOfTypedFoldersAdd(t *testing.T)    { playModes(t, typedFolders, adds) }
 func TestCellsOfTypedFoldersChange(t *testing.T) { playModes(t, typedFolders, replaces, merges) }
+
+func TestCellsOfPaimonAdd(t *testing.T)   { playModes(t, paimonTables, adds, replaces) }
+func TestCellsOfPaimonMerge(t *testing.T) { playModes(t, paimonTables, merges) }
 
 func TestCellsOfTransactionalHiveAdd(t *testing.T)     { playModes(t, transactionalTables, adds) }
 func TestCellsOfTransactionalHiveReplace(t *testing.T) { playModes(t, transactionalTables, replaces) }
@@ -90,6 +94,8 @@ func TestAnswerOnYARN(t *testing.T) {
 	playTargets(t, onYARN, named("one day/other source"), "hive")
 }
 
+func TestPaimonOnYARN(t *testing.T) { playTargets(t, onYARN, named("sync/columns"), "paimon") }
+
 func TestOthersOnYARN(t *testing.T) {
 	playTargets(t, onYARN, sample(t), onCluster(t, slices.Concat(networkTargets, []string{"hdfs", "hive", "hbase"})...)...)
 }
@@ -99,7 +105,7 @@ func TestOnKubernetes(t *testing.T) {
 }
 
 // networkTargets need no file of the client's machine.
-var networkTargets = []string{"mariadb", "postgresql", "s3", "clickhouse", "mongodb", "elasticsearch", "kafka"}
+var networkTargets = []string{"mariadb", "postgresql", "s3", "paimon-s3", "clickhouse", "mongodb", "elasticsearch", "kafka"}
 
 // onCluster returns two of some targets, or with -all each of them.
 func onCluster(t *testing.T, names ...string) []string {

@@ -83,7 +83,7 @@ func checkDoctor(t *testing.T, name string) {
 // TestDoctor plays each format and each plugin. simulated_test.go does that for the simulated databases.
 func TestDoctor(t *testing.T) {
 	for _, name := range []string{"sqlite", "mariadb", "postgresql", "csv", "jsonl", "parquet", "orc", "avro", "s3", "ftp", "sftp",
-		"hdfs", "hive", "iceberg", "hbase", "clickhouse", "mongodb-keys", "elasticsearch-keys", "kafka"} {
+		"hdfs", "hive", "iceberg", "paimon", "hbase", "clickhouse", "mongodb-keys", "elasticsearch-keys", "kafka"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			checkDoctor(t, name)

@@ -51,6 +51,9 @@ var gate = map[string][]string{
 	"hive-partition":     {"replace/kills"},
 	"hive-transactional": {"append/kills"},
 	"iceberg":            {"append/kills", "one day/empty day"},
+	"paimon":             {"append/kills"},
+	"paimon-dynamic":     {"CDC/columns"},
+	"paimon-s3":          {"sync/after a copy"},
 	"hbase": {"upsert/kills",
 		"upsert/key of two texts", // 0.7.0 joined different keys into one row key
 	},

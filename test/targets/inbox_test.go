@@ -13,7 +13,7 @@ import (
 )
 
 // inboxTargets have one target for each kind of ledger and of commit, and one without a ledger.
-var inboxTargets = []string{"sqlite", "postgresql", "mariadb", "parquet", "s3", "hive", "iceberg", "clickhouse", "mongodb", "sftp"}
+var inboxTargets = []string{"sqlite", "postgresql", "mariadb", "parquet", "s3", "hive", "iceberg", "paimon", "clickhouse", "mongodb", "sftp"}
 
 // TestInbox plays the histories whose source is a folder that gets a file each night.
 func TestInbox(t *testing.T) {

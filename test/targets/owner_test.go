@@ -39,14 +39,14 @@ type ownerTable struct {
 const addedColumn = "grade"
 
 func ownerHistories() (list []history) {
-	for _, o := range slices.Concat(ownersOfDatabases, ownersOfClickHouse, ownersOfDocuments, ownersOfLakes) {
+	for _, o := range slices.Concat(ownersOfDatabases, ownersOfClickHouse, ownersOfDocuments, ownersOfLakes, ownersOfPaimon) {
 		list = append(list, history{name: "made by its owner: " + o.name, play: o.play, columns: o.columns, isOfPostgres: o.isOfPostgres, flags: o.flags,
 			applies: func(c cell, _ *site) bool {
 				return c.target.name == o.target && (o.modes == nil || slices.Contains(o.modes, c.mode))
 			}})
 	}
 	return append(list, history{name: "made by its owner: file without a header", play: playFileWithoutHeader, applies: func(c cell, s *site) bool {
-		return c.mode == appending && s.readsLocalFiles && slices.Contains([]string{"sqlite", "hive", "iceberg", "clickhouse"}, c.target.name)
+		return c.mode == appending && s.readsLocalFiles && slices.Contains([]string{"sqlite", "hive", "iceberg", "paimon", "clickhouse"}, c.target.name)
 	}})
 }
 

@@ -86,6 +86,7 @@ var refusals = []refusal{
 	{repeatedKey, `.*`, 2, "E3033", "different rows have one key"},
 	{newFiles, `sftp/.*`, 2, "E3006", "has no ledger"},
 	{codeAmongNumbers, `iceberg/.*`, 2, "E3007", `column "note" needs string`},
+	{codeAmongNumbers, `paimon/.*`, 2, "E3007", `column "note" needs STRING`},
 	{codeAmongNumbers, `parquet/.*`, 3, "E4001", "conversion in column note"},
 }
 

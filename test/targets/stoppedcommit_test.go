@@ -10,7 +10,7 @@ import (
 var stepOfCommit = regexp.MustCompile(`\.(rename|mkdir|finish)\..*\.before$`)
 
 var stoppedCommit = history{name: "kills without a run id", play: playKillsWithoutRunID, applies: func(c cell, s *site) bool {
-	return c.mode == increment && s.master == "" && slices.Contains([]string{"csv", "iceberg", "clickhouse", "mongodb"}, c.target.name)
+	return c.mode == increment && s.master == "" && slices.Contains([]string{"csv", "iceberg", "paimon", "clickhouse", "mongodb"}, c.target.name)
 }}
 
 // playKillsWithoutRunID kills a job of cron in its commit. Nobody repeats that run, and each night has a new machine.

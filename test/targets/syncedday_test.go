@@ -10,7 +10,7 @@ import (
 
 // TestSyncedDays plays weft sync with --partition on each plugin that keeps days in the rows of a table, and on a folder.
 func TestSyncedDays(t *testing.T) {
-	for _, name := range []string{"sqlite", "mariadb", "postgresql", "oracle", "sqlserver", "iceberg", "clickhouse", "csv"} {
+	for _, name := range []string{"sqlite", "mariadb", "postgresql", "oracle", "sqlserver", "iceberg", "paimon", "clickhouse", "csv"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := onOneMachine(t)

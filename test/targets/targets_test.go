@@ -98,6 +98,8 @@ const (
 	hiveTables
 	transactionalTables
 	icebergAndHBase
+	paimonTables
+	paimonVariants
 	clickHouseTables
 	documentStores
 	topics
@@ -143,6 +145,10 @@ var targets = []*target{
 	{name: "hive-transactional", plugin: "hive", kind: "Hive, transactional", group: transactionalTables, days: inRows, modes: withoutUpsert,
 		open: inHive("--writer=create=managed", "--writer=properties.transactional=true"), lacksInstants: true, foldName: strings.ToLower},
 	{name: "iceberg", plugin: "iceberg", kind: "Iceberg", group: icebergAndHBase, days: inRows, modes: withoutUpsert, open: inIceberg},
+	{name: "paimon", plugin: "paimon", kind: "Paimon", group: paimonTables, days: inRows, modes: modes, open: inPaimon()},
+	{name: "paimon-dynamic", plugin: "paimon", group: paimonVariants, modes: []*mode{upsert, cdc}, isVariant: true,
+		open: inPaimon(`--writer=properties={"bucket": "-1", "dynamic-bucket.target-row-num": "4"}`)},
+	{name: "paimon-s3", plugin: "paimon", group: paimonVariants, modes: []*mode{syncing}, isVariant: true, open: inPaimonOnS3},
 	{name: "hbase", plugin: "hbase", kind: "HBase", group: icebergAndHBase, modes: []*mode{firstCopy, upsert, replace, syncing, cdc}, open: inHBase, hasKey: true},
 
 	{name: "clickhouse", plugin: "clickhouse", kind: "ClickHouse", group: clickHouseTables, days: inRows, modes: withoutUpsert, lacksNullLists: true, open: inClickHouse()},

@@ -117,7 +117,7 @@ var onlyChecked = []string{"airflow", "oozie", "go-library", "web-ui", "team-ser
 
 // withoutHadoop are the how-to pages that have a test of their own.
 var withoutHadoop = []string{"failed-run", "filter-select-rename", "follow-a-log", "iceberg", "load-csv-and-excel", "look-at-data", "migrate-a-database",
-	"move-into-an-applications-schema"}
+	"move-into-an-applications-schema", "paimon"}
 
 func TestEveryHowToIsFollowed(t *testing.T) {
 	for _, p := range pagePaths(t) {

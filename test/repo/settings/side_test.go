@@ -50,6 +50,7 @@ var smallest = map[string]string{
 	"mongodb":       `{"address": ["h"], "database": "d", "collection": "c"}`,
 	"clickhouse":    `{"address": "http://h:8123", "table": "t"}`,
 	"kafka":         `{"brokers": ["h:9092"], "topic": "t"}`,
+	"paimon":        `{"table": "d.t", "uri": "thrift://h:9083"}`,
 	"iceberg":       `{"table": "d.t", "uri": "thrift://h:9083", "warehouse": "hdfs://h/w"}`,
 	"mysql":         `{"url": "mysql://u@h/d", "table": "t"}`,
 	"postgresql":    `{"url": "postgresql://u@h/d", "table": "t"}`,
