@@ -57,7 +57,7 @@ URL, a local path, or the name of a connection with a path after it:
   hdfs:///data/orders           sftp://etl@host/in/orders.csv       ./orders.xlsx
   elasticsearch://host/orders   hbase://default/orders              shop/orders
   mongodb://host/shop/orders    iceberg://lake/orders               kafka://host:9092/orders
-  clickhouse://etl@host/shop
+  clickhouse://etl@host/shop    paimon://lake/orders
 
 Several files, as in weft copy *.csv TARGET, are one table; --merge joins different columns.
 The sheets of a workbook are tables. A target ./out/{table}.csv gives each table a file.
