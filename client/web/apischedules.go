@@ -49,6 +49,7 @@ type apiWait struct {
 	File    string    `json:"file"`
 	Planned time.Time `json:"planned,omitzero" doc:"The planned time of the missing run."`
 	Reason  string    `json:"reason" doc:"coming, failed, paused, held or missing. All but coming need a person."`
+	IsChild bool      `json:"child,omitempty" doc:"That job is a child, and has not read the rows that the run would remove."`
 }
 
 type apiPlannedRun struct {
@@ -65,7 +66,7 @@ type apiPlannedRun struct {
 
 func apiWaitsOf(waits []scheduler.Wait) (list []apiWait) {
 	for _, w := range waits {
-		list = append(list, apiWait{w.File, w.Planned, string(w.Reason)})
+		list = append(list, apiWait{w.File, w.Planned, string(w.Reason), w.IsChild})
 	}
 	return list
 }

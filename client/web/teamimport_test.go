@@ -177,3 +177,17 @@ func TestCopyOfADatedJobMakesUpNoDayOfTheOriginal(t *testing.T) {
 	d.wantRows("stage", 1)
 	d.wantRows("mart", 2)
 }
+
+func TestChildReadsEachLoadOfAStagingTable(t *testing.T) {
+	t.Parallel()
+	u, d := newTestTeam(t).editor, newDayTables(t)
+	u.writeJob("p.json", d.job(d.since(3)+`, "paused": true`, "orders", "stage", `, "preSql": ["DELETE FROM stage"]`))
+	u.writeJob("c.json", strings.Replace(d.job(`, "after": ["p.json"], "paused": true`, "stage", "mart", ""), "'${dt}'", "dt", 1))
+	u.await("/job?file=c.json", `id="paused"`)
+	u.post("/job/continue", u.formOf("p.json"))
+	u.await("/job?file=p.json", "waits until this job has read the rows")
+	u.post("/job/continue", u.formOf("c.json"))
+	u.awaitRuns("c.json", scheduler.Succeeded, scheduler.Succeeded, scheduler.Succeeded)
+	d.wantRows("stage", 1)
+	d.wantRows("mart", 3)
+}

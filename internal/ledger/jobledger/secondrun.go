@@ -27,7 +27,7 @@ const (
 // SecondRun derives its answer from what the reader and the writer of one table declare. It does no I/O.
 func (o Options) SecondRun() SecondRun {
 	spec := o.Spec
-	if spec.Setting.RequireEmptyTarget || spec.Setting.NewFiles || spec.ReadsHistory(o.Registry) || o.hasPosition() {
+	if spec.Setting.RequireEmptyTarget || spec.Setting.NewFiles || spec.ReadsHistory(o.Registry) || o.HasPosition() {
 		return KeepsRowsOnce
 	}
 	var writer struct {
@@ -66,7 +66,7 @@ func (o Options) AddsWholeSource() (adds bool) {
 		adds = onlyAdds(plugins.TargetInfoOf(writer))
 		return nil
 	})
-	return adds && err == nil && !o.hasPosition()
+	return adds && err == nil && !o.HasPosition()
 }
 
 // onlyAdds reports whether a writer leaves the rows of the last run as they are.
@@ -74,8 +74,8 @@ func onlyAdds(info plugins.TargetInfo) bool {
 	return !info.Sync.IsOn && (info.Removal.Extent == "" || info.Removal.OnlyOld) && !info.Delivery.WritesByKey()
 }
 
-// hasPosition reports whether the reader continues after the rows of the last run.
-func (o Options) hasPosition() bool {
+// HasPosition reports whether the reader continues after the rows of the last run.
+func (o Options) HasPosition() bool {
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, nil, o.Log)
 	if err != nil { // the run reports it
 		return false

@@ -9,6 +9,9 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // fileStamp changes with the text of a job file, and with its schedule.
@@ -45,8 +48,33 @@ func (d *Dispatcher) describe(file string, s *scheduler.Schedule) (_ scheduler.F
 	if err != nil {
 		return scheduler.Facts{}, false
 	}
-	return scheduler.Facts{IgnoresDate: !j.UsesClock(), HasWindow: j.UsesPreviousStart(), Digest: d.digestOf(file, s),
-		Connections: ConnectionsOf(j.Spec())}, true
+	return scheduler.Facts{IgnoresDate: !j.UsesClock(), HasWindow: j.UsesPreviousStart(), IsStaging: d.isStaging(file, s, j),
+		Digest: d.digestOf(file, s), Connections: ConnectionsOf(j.Spec())}, true
+}
+
+// isStaging returns scheduler.Facts.IsStaging. It compares the job of today with that of another date.
+func (d *Dispatcher) isStaging(file string, s *scheduler.Schedule, today *client.Job) bool {
+	spec := (*job.Spec)(today.Spec())
+	if spec.HasTables() {
+		return false
+	}
+	if removal, err := spec.Removal(d.o.Registry); err != nil || removal.Extent != plugins.RemovesAll {
+		return false
+	}
+	other, err := d.load(file, s, anyRun())
+	if err != nil {
+		return false
+	}
+	reads, writes := spec.LoadSettings()
+	otherReads, otherWrites := (*job.Spec)(other.Spec()).LoadSettings()
+	goesOn := spec.Setting.NewFiles || jobledger.Options{Spec: spec, Registry: d.o.Registry, Run: "check"}.HasPosition()
+	return writes == otherWrites && (reads != otherReads || goesOn)
+}
+
+// anyRun has a fixed date in the past.
+func anyRun() scheduler.Run {
+	planned := time.Date(2021, 2, 3, 4, 5, 0, 0, time.UTC)
+	return scheduler.Run{Planned: planned, Previous: planned.AddDate(0, 0, -1)}
 }
 
 // ConnectionsOf names the servers of a job for their limit. A database without a server counts by its file.

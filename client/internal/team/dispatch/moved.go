@@ -25,8 +25,7 @@ import (
 
 // digestOf returns scheduler.Facts.Digest; "" if the job does not load.
 func (d *Dispatcher) digestOf(file string, s *scheduler.Schedule) string {
-	anyTime := time.Date(2021, 2, 3, 4, 5, 0, 0, time.UTC)
-	j, err := d.load(file, s, scheduler.Run{Planned: anyTime, Previous: anyTime.AddDate(0, 0, -1)})
+	j, err := d.load(file, s, anyRun())
 	if err != nil {
 		return ""
 	}

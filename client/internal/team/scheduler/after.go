@@ -14,6 +14,8 @@ type Wait struct {
 	File    string
 	Planned time.Time
 	Reason  Reason
+	// IsChild says that File is no parent, but a child that has not read the load of Planned. See staging.go.
+	IsChild bool
 }
 
 // Reason says why the run of a parent is missing.

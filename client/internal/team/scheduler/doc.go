@@ -7,7 +7,8 @@
 //	     |  +---- a retry can help ---+-------------------------+------> failed, killed
 //	     +--> skipped
 //
-// A run also waits while the jobs in Schedule.After lack its date; see after.go.
+// A run also waits while the jobs in Schedule.After lack its date; see after.go. A staging job waits for its children;
+// see staging.go.
 //
 // The id of a run follows from its job file and its planned time. A start that is repeated after a crash has the same id,
 // so it moves no row twice. The cursor of a job is stored together with its runs, so no planned time is lost.

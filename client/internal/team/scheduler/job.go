@@ -27,6 +27,8 @@ type Job struct {
 	IsNew bool `json:"new,omitempty"`
 	// First is the first time that the schedule has planned. It is zero in the state of release 0.8.0.
 	First time.Time `json:"first,omitzero"`
+	// ChildSince is when the schedule got its first parent. The job need not read their earlier loads.
+	ChildSince time.Time `json:"child_since,omitzero"`
 	// Fault says why the server has not taken over the schedule in the job file.
 	Fault string `json:"-"`
 	Facts
@@ -40,6 +42,8 @@ type Facts struct {
 	IgnoresDate bool `json:"ignores_date,omitempty"`
 	// HasWindow says that the job has ${previousStart}. See window.go.
 	HasWindow bool `json:"has_window,omitempty"`
+	// IsStaging says that each run reads other rows, and first empties the same target. See staging.go.
+	IsStaging bool `json:"staging,omitempty"`
 	// Digest is the same for job files that read the same rows and write them to the same place.
 	Digest string `json:"digest,omitempty"`
 	// Connections name the servers of its source and its target, each once.

@@ -105,9 +105,16 @@ func (m *Machine) Advance(now time.Time) {
 			m.plan(j, now)
 		}
 	}
+	turns := m.unreadLoads()
+	for _, t := range turns {
+		m.addReader(t, now)
+	}
+	for _, file := range m.Files() {
+		m.findWaits(m.jobs[file], now)
+	}
+	m.takeTurns(turns, now)
 	for _, file := range m.Files() {
 		j := m.jobs[file]
-		m.findWaits(j, now)
 		for _, r := range j.readyRuns(now) {
 			ready = append(ready, candidate{j, r})
 		}

@@ -54,6 +54,9 @@ func (m *Machine) Reserve(file, id string, connections []string) (release func()
 	if err := m.usedPlaces().check(m.config, connections); err != nil {
 		return nil, err
 	}
+	if err := m.checkIsRead(file); err != nil {
+		return nil, err
+	}
 	place := &Job{File: file, Facts: Facts{Connections: connections}}
 	m.reserved[place] = true
 	return func() { delete(m.reserved, place) }, nil

@@ -12,8 +12,8 @@ const maxWaiting = 400
 
 // SetFacts notes what the text of a job says now.
 func (m *Machine) SetFacts(file string, f Facts) {
-	if j := m.jobs[file]; j == nil || j.IgnoresDate != f.IgnoresDate || j.HasWindow != f.HasWindow || j.Digest != f.Digest ||
-		!slices.Equal(j.Connections, f.Connections) {
+	if j := m.jobs[file]; j == nil || j.IgnoresDate != f.IgnoresDate || j.HasWindow != f.HasWindow || j.IsStaging != f.IsStaging ||
+		j.Digest != f.Digest || !slices.Equal(j.Connections, f.Connections) {
 		m.change(file).Facts = f
 	}
 }
@@ -54,6 +54,9 @@ func (m *Machine) SetSchedule(now time.Time, file string, s *Schedule) error {
 		next = slices.MinFunc([]time.Time{next, s.firstOn(j.Next)}, time.Time.Compare)
 	} else if old != nil && j.Next.Before(s.Since) { // there was no room for all earlier times
 		next = s.Next(j.Next.Add(-time.Second))
+	}
+	if len(s.After) > 0 && (old == nil || len(old.After) == 0) {
+		j.ChildSince = s.Since
 	}
 	j.Schedule = s
 	j.Next = next
