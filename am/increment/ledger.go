@@ -74,8 +74,12 @@ type ledgerPositions struct {
 }
 
 // sharesPosition is false for a job whose tool keeps no position in its target, and if the ledger would show a hidden value.
+// DataX has no positions, so a job in its form that names one asks for those of weft, as an imported job of DataX-Web does.
 func sharesPosition(spec *job.Spec, stream *job.Stream) bool {
-	return stream != nil && jobledger.SharesPositions(spec) && !spec.Hides(stream.Source.Column)
+	if stream == nil || spec.Hides(stream.Source.Column) {
+		return false
+	}
+	return jobledger.SharesPositions(spec) || spec.Dialect == plugins.DialectDataX && stream.Source.Name != "" && !spec.HasPositionOfCall()
 }
 
 // positionsIn returns nil if the ledger keeps no positions of the job. t may be nil.

@@ -39,7 +39,7 @@ func TestAcceptedInboxWithAnEmptiedTarget(t *testing.T) {
 		n.exec(n.target, "DELETE FROM t")
 	}
 	n.file("inbox/1.csv", numberedRows(3))
-	n.run(inbox...).want(t, 1, "another size or time")
+	n.run(inbox...).want(t, 1, "has grown since it was loaded")
 }
 
 func TestAcceptedDateHoldsForThatDate(t *testing.T) {
@@ -220,4 +220,18 @@ func TestAcceptedDropHoldsForThoseTables(t *testing.T) {
 	n.run(sync...).want(t, 0)
 	each(drop, "abcdef")
 	n.refused(2, sync...)
+}
+
+// Each run has a new state folder, as a server has whose backup is older than its last night.
+func TestJobOfDataXWithAPositionNameContinuesFromTheLedger(t *testing.T) {
+	n := newNightShift(t)
+	n.exec(n.target, "CREATE TABLE t (id integer)")
+	file := n.file("orders.json", `{"job": {"setting": {"speed": {"channel": 1}}, "content": [{
+		"reader": {"name": "rdbmsreader", "parameter": {"column": ["id"], "increColumn": "id", "startLocation": "0", "positionName": "orders",
+			"connection": [{"jdbcUrl": ["jdbc:`+n.source+`"], "table": ["t"]}]}},
+		"writer": {"name": "rdbmswriter", "parameter": {"column": ["id"], "connection": [{"jdbcUrl": "jdbc:`+n.target+`", "table": ["t"]}]}}}]}}`)
+	n.run("run", file, "--dialect", "datax").want(t, 0)
+	n.exec(n.source, "INSERT INTO t VALUES (2001, 'x')")
+	n.run("run", file, "--dialect", "datax").want(t, 0)
+	n.hasRows(n.target+"/t", 2001)
 }
