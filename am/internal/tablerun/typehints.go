@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/files/typedfile"
 	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
@@ -67,7 +66,7 @@ func (r *Run) findMisfits(ctx context.Context, units []plugins.Manifest) (misfit
 		}
 		err := dirty.Each(ctx, r.Folder.FS, path.Join(r.Folder.DirtyDir(), name), func(row dirty.Row) error {
 			left--
-			if row.Code == plugins.RowPrecision && strings.Contains(row.Cause, typedfile.HasNanos) {
+			if r.hasNanos(row) {
 				return nil
 			}
 			if m := (misfit{row.Column, row.Code}); slices.Contains(ofType, row.Code) && !slices.Contains(misfits, m) {
@@ -80,6 +79,14 @@ func (r *Run) findMisfits(ctx context.Context, units []plugins.Manifest) (misfit
 		}
 	}
 	return misfits, nil
+}
+
+// hasNanos reports whether the reader has refused a time that is finer than any type of a target. Only a type that it has
+// inferred follows the target.
+func (r *Run) hasNanos(row dirty.Row) bool {
+	return row.Stage == dirty.StageRead && row.Code == plugins.RowPrecision && slices.ContainsFunc(r.plan.Columns, func(c plugins.Column) bool {
+		return c.Name == row.Column && !c.IsInferred && (c.Kind == plugins.KindDatetime || c.Kind == plugins.KindTimestamp || c.Kind == plugins.KindTime)
+	})
 }
 
 // altersFor asks the target for the statements that end some misfits.

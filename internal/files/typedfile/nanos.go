@@ -12,9 +12,6 @@ import (
 // truncateNanos is the reader's setting that cuts times to microseconds.
 const truncateNanos = "truncateNanos"
 
-// HasNanos is in the cause of a row whose time the reader has refused. No type of the target changes that.
-const HasNanos = "has nanoseconds"
-
 // NanosHint returns Source.NanosHint for a reader of files, which has the setting below the name of the format.
 func NanosHint(setup plugins.Setup, format *fileformat.TypedFormat) string {
 	return remedy.InCause(setup, "cut them with %s", remedy.Reader(format.Name+"."+truncateNanos, "true"))
@@ -62,8 +59,8 @@ func (c *timeColumn) parse(v *plugins.Vector, adjusted *plugins.Adjustments, ref
 			}
 		case c.field.Kind != plugins.KindString:
 			refused.Add(plugins.RowError{Index: i, Column: c.field.Name, Code: plugins.RowPrecision,
-				Cause: fmt.Sprintf("%q %s: %s, or list the columns in the setting column of the reader, and give this one the type string",
-					text, HasNanos, c.hint)})
+				Cause: fmt.Sprintf("%q has nanoseconds: %s, or list the columns in the setting column of the reader, and give this one the type string",
+					text, c.hint)})
 		}
 	}
 }
