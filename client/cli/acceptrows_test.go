@@ -245,5 +245,5 @@ func TestAcceptSkipsLateRowsOfAFolder(t *testing.T) {
 	n.refused(2, load...)
 	n.accept("skip").want(t, 0, "the 1 row that came late")
 	n.run(load...).want(t, 0)
-	n.hasRows(n.dir+"/out/", 3)
+	n.hasRows(n.dir+"/out/t/", 3)
 }
