@@ -32,6 +32,12 @@ func TestResultKeysAreInTheManual(t *testing.T) {
 			t.Errorf("the manual does not tell of %s", key)
 		}
 		delete(told, key)
+		if f.Type.Kind() == reflect.Pointer && f.Type.Elem().Kind() == reflect.Struct { // an inner key may have a row of its own
+			for _, inner := range reflect.VisibleFields(f.Type.Elem()) {
+				innerKey, _, _ := strings.Cut(inner.Tag.Get("json"), ",")
+				delete(told, key+"."+innerKey)
+			}
+		}
 	}
 	for key := range told {
 		t.Errorf("the manual tells of %s, which is not there", key)
