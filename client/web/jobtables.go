@@ -84,7 +84,8 @@ func (s *Server) jobSearch(search string, files []listedFile, runs []listedRun) 
 	}
 	found, tablesOfJob := searchFor(search), s.tablesOfRuns(files, runs)
 	return func(f listedFile) bool {
-		own := []string{f.File, f.Name, f.Source, f.Target, f.From.Address(), f.To.Address(), f.From.Object, f.To.Object}
+		own := []string{f.File, f.Name, f.Source, f.Target, f.From.Address(), f.To.Address(), f.From.Object, f.To.Object,
+			f.From.Database + "." + f.From.Object, f.To.Database + "." + f.To.Object}
 		return found(slices.Concat(own, f.names.tables, tablesOfJob[f.Name])...)
 	}
 }
