@@ -162,8 +162,8 @@ func isBypassable(ctx context.Context, p checkpoint.Position, t plugins.Target) 
 }
 
 // NoteBypass is for a run that is not incremental, before its first row. It marks the positions that jobs of its name have
-// for its target, if it removes rows there or reads the same source.
-func NoteBypass(ctx context.Context, o Options, writer plugins.Writer) (err error) {
+// for its target, if it removes rows there or reads the same source. The tables of a run share look.
+func NoteBypass(ctx context.Context, o Options, writer plugins.Writer, look *JobLook) (err error) {
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, nil, o.Log)
 	if err != nil {
 		return err
@@ -175,6 +175,9 @@ func NoteBypass(ctx context.Context, o Options, writer plugins.Writer) (err erro
 	}
 	var tables []string
 	if o.Spec.Table != nil {
+		if hasNone, err := look.findsNoPositions(ctx, o); hasNone || err != nil {
+			return err
+		}
 		tables = []string{o.Spec.Table.Name}
 	} else if tables, err = o.Root.TablesOfJob(ctx, o.Spec.Name); err != nil {
 		return err

@@ -104,27 +104,33 @@ func ignoreExisting(err error) error {
 	return err
 }
 
-// mkdirBelow calls choose only if the parent is shared.
-func mkdirBelow(ctx context.Context, f FS, dir string, perm fs.FileMode, choose func(parent, has Rights) Rights) error {
+// mkdirBelow calls choose only if the parent is shared. isPrivate says that it is not.
+func mkdirBelow(ctx context.Context, f FS, dir string, perm fs.FileMode, choose func(parent, has Rights) Rights) (isPrivate bool, _ error) {
 	parent, err := RightsOf(ctx, f, path.Dir(dir))
 	if mayPass(ctx, err) {
-		return err
+		return false, err
 	}
 	if err != nil || !parent.IsShared() { // Mkdir reports a missing parent
-		return EnsureDir(ctx, f, dir, perm)
+		return err == nil, EnsureDir(ctx, f, dir, perm)
 	}
-	return MkdirWith(ctx, f, dir, perm, func(has Rights) Rights { return choose(parent, has) })
+	return false, MkdirWith(ctx, f, dir, perm, func(has Rights) Rights { return choose(parent, has) })
 }
 
 // MkdirForWriters creates a folder, unless it exists. Only the caller and those who share the parent may use it.
 func MkdirForWriters(ctx context.Context, f FS, dir string) error {
+	_, err := MkdirPrivateOrForWriters(ctx, f, dir)
+	return err
+}
+
+// MkdirPrivateOrForWriters is MkdirForWriters. isPrivate says that nobody shares the parent.
+func MkdirPrivateOrForWriters(ctx context.Context, f FS, dir string) (isPrivate bool, _ error) {
 	return mkdirBelow(ctx, f, dir, 0o700, func(parent, _ Rights) Rights { return parent.OnlyWriters() })
 }
 
 // MkdirShared creates a folder, unless it exists. Those who share the parent may write it too, unless perm or the umask
 // closes it to their reading. They could replace it anyway.
 func MkdirShared(ctx context.Context, f FS, dir string, perm fs.FileMode) error {
-	return mkdirBelow(ctx, f, dir, perm, func(parent, has Rights) Rights {
+	_, err := mkdirBelow(ctx, f, dir, perm, func(parent, has Rights) Rights {
 		const groupReads, othersRead = 0o050, 0o005
 		if has.Mode&groupReads != groupReads {
 			return has
@@ -143,6 +149,7 @@ func MkdirShared(ctx context.Context, f FS, dir string, perm fs.FileMode) error 
 		}
 		return has
 	})
+	return err
 }
 
 // MkdirAllShared is MkdirAll with the rights of MkdirShared.

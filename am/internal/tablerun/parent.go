@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
@@ -31,6 +32,7 @@ type Parent struct {
 	servers   tablesync.Servers
 	histories loghistory.Standings
 	identity  jobledger.RunIdentity
+	positions increment.JobLook
 
 	formatLock sync.Mutex
 	hasFormat  bool

@@ -180,7 +180,7 @@ func (r *Run) prepareTarget(ctx context.Context, target plugins.Committer, state
 	}
 	if r.plan.SourceKey == "" {
 		err := retry.Insist(ctx, r.Log, step.PrepareDeadline, "look for positions of the target", func(ctx context.Context) error {
-			return increment.NoteBypass(ctx, r.positionOptions(), r.committer)
+			return increment.NoteBypass(ctx, r.positionOptions(), r.committer, &r.o.Parent.positions)
 		})
 		if err != nil {
 			return fmt.Errorf("look for positions of the target: %w", err)

@@ -1,6 +1,7 @@
 package filetarget
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,16 +27,17 @@ func (t *Target) auditedFiles(ctx context.Context, units iter.Seq[plugins.Manife
 	if err := t.openFS(ctx); err != nil {
 		return nil, total, err
 	}
-	if _, err = t.staging(ctx); errors.Is(err, errNotExist) {
-		return nil, total, t.gone(fmt.Errorf("the folder of the run, %s or %s, is gone", t.inside(), t.beside()))
-	}
-	if err == nil {
-		files, total, err = sealedFiles(units, n)
-	}
-	if err == nil {
+	if files, total, err = sealedFiles(units, n); err == nil {
 		err = t.publisher().audit(ctx, files)
 	}
-	return files, total, filesource.Classed("audit "+t.at.String(), err)
+	if err == nil && len(files) > 0 && t.store == nil && t.found.name != "" { // the files show that their folder is still there
+		return files, total, nil
+	}
+	_, lookErr := t.staging(ctx)
+	if errors.Is(lookErr, errNotExist) {
+		return nil, total, t.gone(fmt.Errorf("the folder of the run, %s or %s, is gone", t.inside(), t.beside()))
+	}
+	return files, total, filesource.Classed("audit "+t.at.String(), cmp.Or(lookErr, err))
 }
 
 // auditSizes looks for sealed files in the listings of their folders.

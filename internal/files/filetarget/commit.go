@@ -46,7 +46,12 @@ func (t *Target) Prepare(ctx context.Context) error {
 }
 
 func (t *Target) prepareInside(ctx context.Context) error {
-	return fsys.MkdirForWriters(ctx, t.fs, t.publisher().stagingPlaces()[0])
+	name := t.publisher().stagingPlaces()[0]
+	isPrivate, err := fsys.MkdirPrivateOrForWriters(ctx, t.fs, name)
+	if isPrivate && err == nil {
+		t.found = stagingFolder{name: name, isPrivate: true}
+	}
+	return err
 }
 
 // replaced lists the old files that the commit moves away, because of the mode or because the run has

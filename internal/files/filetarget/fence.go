@@ -30,6 +30,9 @@ func (t *Target) Fence(ctx context.Context, generation int64, adopted []plugins.
 	if err := t.openFS(ctx); err != nil {
 		return err
 	}
+	if generation == 1 && t.store == nil && t.found.isPrivate { // the call fails if the folder of the run has gone since
+		return filesource.Classed(t.at.String(), ignoreMissing(fsys.EnsureDir(ctx, t.fs, path.Join(t.found.name, generationName(1)), privatePerm)))
+	}
 	staging, err := t.staging(ctx)
 	if errors.Is(err, errNotExist) {
 		return nil

@@ -174,20 +174,24 @@ func (t renamer) applyReplace(ctx context.Context, s step) error {
 // applySwap renames a filled folder to the folder of its partition. If that was already done, the
 // filled folder is missing, or it is empty after a repeated mkdir.
 func (t renamer) applySwap(ctx context.Context, s step) error {
+	var refusal error
+	// The partition is usually new, and then no folder need be listed. The moves have just found each file in one of the two.
+	if len(s.Old) == 0 && t.renamesInOneStep() {
+		if refusal = t.fs.RenameNoReplace(ctx, s.From, s.To); refusal == nil {
+			return nil
+		}
+		if errors.Is(refusal, fsys.ErrOutcomeUnknown) {
+			if waits, err := fsys.Exists(ctx, t.fs, s.From); !waits && err == nil {
+				return t.applyPublish(ctx, s) // it looks for the folder at its new name
+			}
+		}
+	}
 	filled, err := t.fs.List(ctx, s.From)
 	if len(filled) == 0 {
 		return ignoreMissing(err)
 	}
-	if len(s.Old) == 0 && t.renamesInOneStep() { // the partition is usually new, and then its folder need not be listed
-		err := t.fs.RenameNoReplace(ctx, s.From, s.To)
-		if errors.Is(err, fsys.ErrOutcomeUnknown) {
-			if waits, lookErr := fsys.Exists(ctx, t.fs, s.From); !waits && lookErr == nil {
-				return t.applyPublish(ctx, s) // it looks for the folder at its new name
-			}
-		}
-		if !errors.Is(err, errExist) && !errors.Is(err, errNotExist) {
-			return err
-		}
+	if refusal != nil && !errors.Is(refusal, errExist) && !errors.Is(refusal, errNotExist) {
+		return refusal
 	}
 	old, err := t.visible(ctx, s.To)
 	switch {

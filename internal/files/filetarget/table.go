@@ -93,6 +93,9 @@ func (t Table) Own(ctx context.Context) error {
 	if err := t.openFS(ctx); err != nil {
 		return err
 	}
+	if t.store == nil && t.needsLock() && t.owned.hold == nil && t.takeIn(ctx, path.Join(t.at.Name, ownerName)) == nil {
+		return nil // a lock inside the table shows that this exists
+	}
 	if there, err := fsys.Exists(ctx, t.fs, t.at.Name); err != nil {
 		return filesource.Classed(t.at.String(), err)
 	} else if !there {

@@ -114,7 +114,7 @@ type Target struct {
 	owned ownership
 	// noted is when this value last wrote the note of its commit.
 	noted time.Time
-	// found is the folder of the run, as staging has last seen it.
+	// found is the folder of the run, as Prepare or staging has last seen it.
 	found stagingFolder
 	// hasAudited says that this value has checked the sizes of all sealed files, for the commit plan that it has made.
 	hasAudited bool
