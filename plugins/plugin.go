@@ -38,6 +38,8 @@ type Plugin struct {
 	URLs *URLs
 	// Traits are what the engine must know about the system.
 	Traits Traits
+	// Presentation is what the help and the pages show of it.
+	Presentation Presentation
 }
 
 // Config is a plugin's user settings, one side of a job.

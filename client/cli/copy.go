@@ -52,13 +52,7 @@ func newCopyCommand(e *env) *cobra.Command {
 		Long: `Builds a job from two locations and runs it. Missing tables are created. A location is a
 URL, a local path, or the name of a connection with a path after it:
 
-  mysql://etl@db1/shop          postgresql://host/db/sales.orders   sqlite:shop.db/orders
-  oracle://scott@host/service   sqlserver://etl@host/db/dbo.orders  hive://ods/orders
-  hdfs:///data/orders           sftp://etl@host/in/orders.csv       ./orders.xlsx
-  elasticsearch://host/orders   hbase://default/orders              shop/orders
-  mongodb://host/shop/orders    iceberg://lake/orders               kafka://host:9092/orders
-  clickhouse://etl@host/shop    paimon://lake/orders
-
+` + locationExamples(e.allPlugins()) + `
 Several files, as in weft copy *.csv TARGET, are one table; --merge joins different columns.
 The sheets of a workbook are tables. A target ./out/{table}.csv gives each table a file.
 - is standard input or standard output. Other pipes work as files do.

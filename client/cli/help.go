@@ -25,12 +25,12 @@ func topicNames() (names []string) {
 	return names
 }
 
-func newHelpCommand() *cobra.Command {
+func newHelpCommand(e *env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "help [COMMAND | TOPIC | ERROR CODE]",
 		Short:   "Explain a command, a topic or an error code",
 		Example: "  weft help copy\n  weft help masks\n  weft help E3006",
-		RunE:    showHelp,
+		RunE:    e.showHelp,
 		ValidArgsFunction: func(cmd *cobra.Command, list []string, _ string) ([]string, cobra.ShellCompDirective) {
 			found, _, _ := cmd.Root().Find(list) // it returns the deepest command that exists
 			return helpWords(found), cobra.ShellCompDirectiveNoFileComp
@@ -53,13 +53,13 @@ func helpWords(parent *cobra.Command) (words []string) {
 	return words
 }
 
-func showHelp(cmd *cobra.Command, list []string) error {
+func (e *env) showHelp(cmd *cobra.Command, list []string) error {
 	if found, _, err := cmd.Root().Find(list); err == nil && (found.HasParent() || len(list) == 0) {
 		found.InitDefaultHelpFlag()
 		return found.Help()
 	}
 	word := strings.Join(list, " ")
-	if text := explanationOf(word); text != "" {
+	if text := e.explanationOf(word); text != "" {
 		_, err := fmt.Fprint(cmd.OutOrStdout(), text)
 		return err
 	}
@@ -69,9 +69,9 @@ func showHelp(cmd *cobra.Command, list []string) error {
 }
 
 // explanationOf returns the text of a topic or an error code; "" for any other word.
-func explanationOf(word string) string {
+func (e *env) explanationOf(word string) string {
 	if text, err := topics.ReadFile("topics/" + strings.ToLower(word) + ".txt"); err == nil {
-		return string(text)
+		return strings.Replace(string(text), systemsMark, urlsOfSystems(e.allPlugins()), 1)
 	}
 	for _, entry := range errcode.Table() {
 		if strings.EqualFold(word, entry.Code) {

@@ -109,7 +109,7 @@ weft help explains an error code, such as E3006, and these topics:
 		newVersionCommand(e),
 		newManCommand(e),
 	)
-	root.SetHelpCommand(newHelpCommand())
+	root.SetHelpCommand(newHelpCommand(e))
 	root.InitDefaultCompletionCmd()
 	for _, cmd := range root.Commands() {
 		if cmd.Name() == "completion" {

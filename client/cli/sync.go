@@ -43,7 +43,7 @@ targets take --by.`,
 		},
 	}
 	cmd.SetHelpFunc(func(cmd *cobra.Command, args []string) { // only the help pays for asking each plugin
-		cmd.Long += "\n\n" + syncTargetsHelp(e.Plugins)
+		cmd.Long += "\n\n" + syncTargetsHelp(e.allPlugins())
 		cmd.Root().HelpFunc()(cmd, args)
 	})
 	f.complete(e, cmd)

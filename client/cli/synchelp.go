@@ -2,17 +2,15 @@ package cli
 
 import (
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/all"
 )
 
-// syncTargetsHelp says how a sync treats the tables of each target, also of the program's own plugins.
-func syncTargetsHelp(own []plugins.Plugin) string {
-	groups, err := job.SyncGroups(append(all.List(all.Needs{Printed: io.Discard}), own...))
+// syncTargetsHelp says how a sync treats the tables of each target.
+func syncTargetsHelp(list []plugins.Plugin) string {
+	groups, err := job.SyncGroups(list)
 	if err != nil {
 		return "The targets cannot be listed: " + err.Error()
 	}

@@ -9,6 +9,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/ui/page"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 func (u *testUI) saveConnection(pairs ...string) testAnswer {
@@ -79,7 +82,7 @@ func TestWrongConnectionsAreNotSaved(t *testing.T) {
 
 func TestEachTileMakesAConnectionThatItCanEdit(t *testing.T) {
 	u := newTestUI(t)
-	for _, s := range systems() {
+	for _, s := range u.tiles {
 		u.saveConnection("system", s.ID, "name", s.ID, "user", "a@b", "path", "/data/a.db", "folder", "in", "bucket", "lake", "tls", "true",
 			"password", "HUSH", "secretKey", "HUSH", "url", "mysql://etl@127.0.0.1:1/shop?useSSL=true").want(303)
 		u.get("/connections/form?name="+s.ID).want(200, `name="system" value="`+s.ID+`"`).lacks("HUSH")
@@ -90,14 +93,42 @@ func TestEachTileMakesAConnectionThatItCanEdit(t *testing.T) {
 }
 
 func TestTileOfIcebergEditsOnlyURLsThatItCanHold(t *testing.T) {
+	tiles := newTestUI(t).tiles
 	for address, want := range map[string]string{
 		"iceberg+http://h:8181/shop": "iceberg", "iceberg+https://etl@h/shop": "iceberg",
 		"iceberg+https://h/shop?prefix=/api": otherSystem, "iceberg://h:9083/shop": otherSystem,
 		"iceberg://shop": otherSystem, "iceberg://shop?warehouse=hdfs://ns/lake": otherSystem,
 	} {
-		if s, parts := splitURL(address); s.ID != want || s.join(parts) != address {
+		if s, parts := tiles.split(address); s.ID != want || s.join(parts) != address {
 			t.Errorf("%s becomes %s in the form of %s", address, s.join(parts), s.ID)
 		}
+	}
+}
+
+func TestTileOfPaimonWritesAndListsAWarehouse(t *testing.T) {
+	u, warehouse := newTestUI(t), "file://"+t.TempDir()
+	u.saveConnection("system", "paimon", "host", "", "warehouse", warehouse).want(303)
+	u.get("/connections/form?name=shop").want(200, `name="system" value="paimon"`, warehouse)
+	u.startByPage("a.json", `{"weft": 1, "job": {"content": [{
+		"reader": {"name": "stream", "parameter": {"rows": 3, "column": [{"name": "id", "type": "int"}]}},
+		"writer": {"connection": "shop", "parameter": {"table": "glaciers"}}}]}}`)
+	w := u.openWizard("?source=shop&step=target").use("writer-use-shop", "shop")
+	u.post("/editor/tables", url.Values{"draft": {w.Draft}, "text": {w.Text}}).want(200, "glaciers", "1 of 1 selected")
+}
+
+func TestPluginOfAProgramGetsItsTile(t *testing.T) {
+	u := newTestUI(t, func(o *Options) {
+		o.Client.Plugins = []plugins.Plugin{{Name: "cards",
+			URLs: &plugins.URLs{Schemes: []string{"cards"}, Locate: func(plugins.URLRequest) (plugins.Address, error) { return plugins.Address{}, nil }},
+			Presentation: plugins.Presentation{Title: "Index cards", Chinese: `{"Drawer": "抽屉"}`, Form: &plugins.Form{Mark: "Ca", Color: "#123456",
+				Fields: []plugins.FormField{{Name: "host", Label: "Host"}, {Name: "database", Label: "Drawer"}}}}}}
+	})
+	u.get("/connections").want(200, `id="new-cards"`, "Index cards")
+	u.get("/connections/form?system=cards").want(200, "Drawer")
+	u.get("/static/weft.css").want(200, `[data-system="cards"] { background: #123456; }`)
+	s := (&call{Server: u.Server, lang: page.Chinese}).systems().named("cards")
+	if address := s.join(url.Values{"host": {"h"}, "database": {"a"}}); address != "cards://h/a" || s.Fields[0].Label+s.Fields[1].Label != "主机抽屉" {
+		t.Errorf("the form makes %s of %+v", address, s.Fields)
 	}
 }
 

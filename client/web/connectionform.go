@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -15,28 +16,42 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// connectionField is a field with its value. Of a secret it says only whether there is one.
+type connectionField struct {
+	plugins.FormField
+	Value string
+	IsSet bool
+}
+
 // connectionForm answers with the form of a new connection to a system, or with that of an existing one.
 func (c *call) connectionForm() error {
 	query := c.r.URL.Query()
-	name, s, parts := query.Get("name"), systemNamed(query.Get("system")), url.Values{}
+	name, s, parts := query.Get("name"), c.systems().named(query.Get("system")), url.Values{}
 	stored := c.client.ConnectionText(name)
 	if name != "" {
 		if !c.client.CanEditConnection(name) {
 			return c.refusal(http.StatusNotFound, "connection.notOwn", "", name)
 		}
-		s, parts = splitURL(stored.Text(client.JobPath{"url"}))
+		s, parts = c.systems().split(stored.Text(client.JobPath{"url"}))
 	}
-	for i, f := range s.fields {
-		switch {
+	var open, folded []connectionField
+	for _, f := range s.Fields {
+		shown := connectionField{FormField: f}
+		switch path := pathOfField(f); {
 		case f.IsSecret:
-			s.fields[i].IsSet = stored.Text(f.path) != ""
-		case f.path != nil:
-			s.fields[i].Value = stored.Text(f.path)
+			shown.IsSet = stored.Text(path) != ""
+		case path != nil:
+			shown.Value = stored.Text(path)
 		default:
-			s.fields[i].Value = parts.Get(f.Name)
+			shown.Value = parts.Get(f.Name)
+		}
+		if f.IsFolded {
+			folded = append(folded, shown)
+		} else {
+			open = append(open, shown)
 		}
 	}
-	return c.fragment("connection.form", map[string]any{"System": s, "Fields": s.fields, "Name": name, "Side": query.Get("side"),
+	return c.fragment("connection.form", map[string]any{"System": s, "Fields": open, "Folded": folded, "Name": name, "Side": query.Get("side"),
 		"Description": stored.Text(client.JobPath{"description"})})
 }
 
@@ -46,24 +61,25 @@ func (c *call) connectionEdit(s system) (client.ConnectionEdit, error) {
 	e := client.ConnectionEdit{Name: cmp.Or(form.Get("existing"), strings.TrimSpace(form.Get("name"))), IsNew: form.Get("existing") == "",
 		URL: s.join(form), Description: strings.TrimSpace(form.Get("description"))}
 	stored := c.client.ConnectionText(form.Get("existing"))
-	for _, f := range s.fields {
-		value, label := form.Get(f.Name), c.text("connection.field."+f.Label)
+	for _, f := range s.Fields {
+		value, place := form.Get(f.Name), pathOfField(f)
 		if !f.IsSecret {
 			value = strings.TrimSpace(value)
 		}
 		switch {
 		case f.IsNeeded && value == "":
-			return e, c.refusal(http.StatusBadRequest, "connection.empty", "", label)
+			return e, c.refusal(http.StatusBadRequest, "connection.empty", "", f.Label)
 		case f.Name == "path" && !filepath.IsAbs(value):
 			return e, c.refusal(http.StatusBadRequest, "connection.relative", "")
 		case (f.Name == "host" || f.Name == "bucket") && strings.ContainsAny(value, "/@?#; "), f.Name == "port" && strings.Trim(value, "0123456789") != "":
-			return e, c.refusal(http.StatusBadRequest, "connection.invalid", "connection.invalidHint", label)
-		case f.IsFolded && value == "" && stored.Text(f.path) == "": // a list of host keys stays
-		case f.path != nil:
-			e.Values = append(e.Values, client.ConnectionValue{Path: f.path, Text: value, IsSecret: f.IsSecret})
+			return e, c.refusal(http.StatusBadRequest, "connection.invalid", "connection.invalidHint", f.Label)
+		case f.IsFolded && value == "" && stored.Text(place) == "": // a list of host keys stays
+		case place != nil:
+			e.Values = append(e.Values, client.ConnectionValue{Path: place, Text: value, IsSecret: f.IsSecret})
 		}
 	}
-	if ssh := (client.JobPath{"parameter", "ssh"}); len(s.Folded()) > 0 && form.Get("ssh-host") == "" && stored.Get(ssh) != nil {
+	hasJumpHost := slices.ContainsFunc(s.Fields, func(f plugins.FormField) bool { return f.Name == "ssh-host" })
+	if ssh := (client.JobPath{"parameter", "ssh"}); hasJumpHost && form.Get("ssh-host") == "" && stored.Get(ssh) != nil {
 		e.Values = append(e.Values, client.ConnectionValue{Path: ssh}) // its secrets go with the jump host
 	}
 	if e.Name == "" {
@@ -92,7 +108,7 @@ func freeName(wanted string, isTaken func(string) bool) string {
 
 // saveConnection tests and saves. The field "only" asks for one of the two.
 func (c *call) saveConnection() error {
-	s, only, side := systemNamed(c.r.PostFormValue("system")), c.r.PostFormValue("only"), c.r.PostFormValue("side")
+	s, only, side := c.systems().named(c.r.PostFormValue("system")), c.r.PostFormValue("only"), c.r.PostFormValue("side")
 	e, err := c.connectionEdit(s)
 	if err != nil {
 		return err

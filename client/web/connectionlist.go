@@ -36,11 +36,11 @@ func (s shownConnection) SomeJobs() string {
 }
 
 func (c *call) shownConnections() (list []shownConnection) {
-	jobs := c.jobsOfConnections()
+	jobs, systems := c.jobsOfConnections(), c.systems()
 	for _, named := range c.client.Connections() {
 		named.Origin = c.shortPath(named.Origin)
 		isStored := strings.Contains(named.Password, "/secrets/connection-")
-		list = append(list, shownConnection{named, systemOfURL(named.URL), c.client.CanEditConnection(named.Name), isStored, jobs[named.Name]})
+		list = append(list, shownConnection{named, systems.ofURL(named.URL), c.client.CanEditConnection(named.Name), isStored, jobs[named.Name]})
 	}
 	return list
 }
@@ -48,7 +48,7 @@ func (c *call) shownConnections() (list []shownConnection) {
 func (c *call) connectionList() error {
 	problem := c.problemOf(c.client.ReloadConnections())
 	return c.page(view{Title: c.text("layout.connections"), Section: "connections", Template: "connectionlist", Scripts: []string{"connection.js"},
-		Data: map[string]any{"Connections": c.shownConnections(), "Systems": systems(), "Problem": problem, "ReadOnly": c.options.ReadOnly}})
+		Data: map[string]any{"Connections": c.shownConnections(), "Systems": c.systems(), "Problem": problem, "ReadOnly": c.options.ReadOnly}})
 }
 
 func (c *call) testNamedConnection() error {

@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"fmt"
 	"net"
 	"net/url"
 	"slices"
@@ -9,137 +10,125 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
+	"github.com/weft-hadoop/weft/internal/support/formfield"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // system is a tile, and the form of its connections.
 type system struct {
-	// ID is the scheme of its URLs. Mark is the monogram on its tile.
-	ID, Mark string
-	fields   []systemField
+	// ID is the name of its plugin, or one of the pages' own systems.
+	ID, Title string
+	plugins.Form
 }
 
-// systemField is a part of the URL, or the setting at a path in the connection.
-type systemField struct {
-	// Name is that of the control. Label is a text of the catalogue after "connection.field.".
-	Name, Label, Example         string
-	IsNeeded, IsSecret, IsFolded bool
-	path                         client.JobPath
+// The pages' own systems are a folder of this machine, and one that takes any URL.
+const folderSystem, otherSystem = "file", "other"
 
-	Value string
-	IsSet bool
+// systems are the tiles in their order. The last one is otherSystem.
+type systems []system
+
+// systemsOf returns the systems that some plugins declare, and the pages' own.
+func systemsOf(list []plugins.Plugin) (all systems) {
+	for _, p := range list {
+		if form := p.Presentation.Form; form != nil {
+			s := system{p.Name, cmp.Or(p.Presentation.Title, p.Name), *form}
+			if len(s.Schemes) == 0 && p.URLs != nil {
+				s.Schemes = p.URLs.Schemes
+			}
+			if len(s.Schemes) > 0 {
+				all = append(all, s)
+			}
+		}
+	}
+	return append(all,
+		system{folderSystem, "Local folder", plugins.Form{Schemes: []string{"file", "csv", "txtfile"}, // these plugins have no tile
+			Fields: []plugins.FormField{formfield.Needed(formfield.Optional("path", "Folder", "/data/shop"))}}},
+		system{otherSystem, "Any URL", plugins.Form{Mark: "://", Fields: []plugins.FormField{
+			formfield.Needed(formfield.Optional("url", "URL", "postgresql://etl@dwh:5432/reports?sslmode=verify-full")), formfield.Password}}})
 }
 
-// otherSystem takes any URL.
-const otherSystem = "other"
-
-func systems() []system {
-	optional := func(name, label, example string) systemField {
-		return systemField{Name: name, Label: label, Example: example}
+// translated returns the systems with other texts.
+func (all systems) translated(translate func(english string) string) systems {
+	all = slices.Clone(all)
+	for i := range all {
+		s := &all[i]
+		s.Title, s.FoldedLabel, s.Fields = translate(s.Title), translate(s.FoldedLabel), slices.Clone(s.Fields)
+		for j, f := range s.Fields {
+			s.Fields[j].Label = translate(f.Label)
+		}
 	}
-	needed := func(name, label, example string) systemField {
-		return systemField{Name: name, Label: label, Example: example, IsNeeded: true}
-	}
-	setting := func(name, example string, steps ...any) systemField {
-		return systemField{Name: name, Label: name, Example: example, path: client.JobPath{"parameter"}.To(steps...)}
-	}
-	port := func(usual string) systemField { return optional("port", "port", usual) }
-	host, user, folder := needed("host", "host", "server.example.com"), needed("user", "user", ""), needed("folder", "folder", "/data/shop")
-	password := systemField{Name: "password", Label: "password", IsSecret: true, path: client.JobPath{"password"}}
-	database := func(usualPort, label string) []systemField {
-		return append([]systemField{host, port(usualPort), needed("database", label, ""), user, password}, securityFields()...)
-	}
-	secretKey := setting("secretKey", "", "hadoopConfig", "fs.s3a.secret.key")
-	secretKey.IsSecret = true
-	return []system{
-		{"mysql", "My", database("3306", "database")},
-		{"postgresql", "Pg", database("5432", "database")},
-		{"oracle", "Or", database("1521", "service")},
-		{"sqlserver", "MS", database("1433", "database")},
-		{"sqlite", "Lt", []systemField{needed("path", "file", "/data/shop.db")}},
-		{"clickhouse", "CH", []systemField{host, port("8123"), needed("database", "database", ""), optional("user", "user", ""), password,
-			optional("tls", "tls", "")}},
-		{"mongodb", "Mg", []systemField{host, port("27017"), needed("database", "database", ""), optional("user", "user", ""), password}},
-		{"hive", "Hv", []systemField{optional("host", "metastore", ""), port("9083"), needed("database", "database", "")}},
-		{"iceberg", "Ic", []systemField{needed("host", "restCatalog", "catalog.example.com"), port(""), needed("database", "database", ""),
-			optional("user", "oauthClient", ""), password, optional("tls", "tls", ""), setting("warehouse", "", "warehouse")}},
-		{"hbase", "HB", []systemField{optional("host", "zookeeper", ""), port("2181")}},
-		{"elasticsearch", "Es", []systemField{host, port("9200"), optional("user", "user", ""), password, optional("tls", "tls", "")}},
-		{"kafka", "Ka", []systemField{host, port("9092"), optional("user", "user", ""), password, optional("tls", "tls", ""),
-			setting("mechanism", "SCRAM-SHA-512", "mechanism")}},
-		{"hdfs", "HD", []systemField{optional("host", "nameNode", ""), port(""), folder}},
-		{"s3", "S3", []systemField{needed("bucket", "bucket", ""), optional("folder", "folder", "/shop"),
-			setting("endpoint", "https://s3.example.com", "hadoopConfig", "fs.s3a.endpoint"),
-			setting("accessKey", "", "hadoopConfig", "fs.s3a.access.key"), secretKey,
-			setting("pathStyle", "", "hadoopConfig", "fs.s3a.path.style.access")}},
-		{"sftp", "SF", []systemField{host, port("22"), folder, user, password, setting("hostKey", "SHA256:…", "hostKey")}},
-		{"ftp", "FT", []systemField{host, port("21"), folder, optional("user", "user", ""), password, optional("tls", "tls", "")}},
-		{"file", "/", []systemField{needed("path", "folder", "/data/shop")}},
-		{otherSystem, "://", []systemField{needed("url", "url", "postgresql://etl@dwh:5432/reports?sslmode=verify-full"), password}},
-	}
+	return all
 }
 
-// securityFields are the settings of a database for TLS and the jump host.
-func securityFields() []systemField {
-	field := func(group, key, example string) systemField {
-		name := group + "-" + key
-		return systemField{Name: name, Label: name, Example: example, IsFolded: true, IsSecret: key == "password" || key == "privateKey",
-			path: client.JobPath{"parameter", group, key}}
+// systems returns them in the language of the call.
+func (c *call) systems() systems {
+	return c.tiles.translated(func(english string) string { return c.chinese.describe(english, c.lang).Text })
+}
+
+// style returns the colours of the marks. The Content-Security-Policy refuses them in the pages themselves.
+func (all systems) style() (sheet string) {
+	for _, s := range all {
+		if s.Color != "" {
+			sheet += fmt.Sprintf(".system-mark[data-system=%q] { background: %s; }\n", s.ID, s.Color)
+		}
 	}
-	return []systemField{field("tls", "mode", "preferred"), field("tls", "ca", "/etc/ssl/ca.pem"),
-		field("ssh", "host", "jump.example.com:22"), field("ssh", "username", ""), field("ssh", "password", ""),
-		field("ssh", "privateKey", "file:/home/etl/.ssh/id_ed25519"), field("ssh", "hostKey", "SHA256:…")}
+	return sheet
 }
 
-// Folded returns the fields that are closed at first.
-func (s system) Folded() []systemField {
-	return slices.DeleteFunc(slices.Clone(s.fields), func(f systemField) bool { return !f.IsFolded })
+// named returns the system of a scheme or a plugin, or else the one that takes any URL.
+func (all systems) named(name string) system {
+	return all[slices.IndexFunc(all, func(s system) bool { return s.ID == name || slices.Contains(s.Schemes, name) || s.ID == otherSystem })]
 }
 
-var (
-	tlsSchemes = map[string]string{"clickhouse": "clickhouse+https", "elasticsearch": "elasticsearch+https", "ftp": "ftps", "iceberg": "iceberg+https",
-		"kafka": "kafka+tls"}
-	// systemAliases has the other schemes and plugins of the systems.
-	systemAliases = map[string]string{"mariadb": "mysql", "postgres": "postgresql", "ftps": "ftp", "opensearch": "elasticsearch",
-		"hive2": "hive", "s3a": "s3", "csv": "file", "txtfile": "file", "iceberg+http": "iceberg", "kafka+tls": "kafka"}
-)
-
-// systemNamed returns the system of a scheme or a plugin, or else the one that takes any URL.
-func systemNamed(name string) system {
-	name = strings.TrimSuffix(strings.TrimPrefix(name, "jdbc:"), "+https")
-	all := systems()
-	return all[slices.IndexFunc(all, func(s system) bool { return s.ID == cmp.Or(systemAliases[name], name) || s.ID == otherSystem })]
-}
-
-func systemOfURL(address string) system {
+func (all systems) ofURL(address string) system {
 	scheme, _ := siteconf.SchemeOf(address)
-	return systemNamed(scheme)
+	return all.named(scheme)
+}
+
+func (s system) hasField(name string) bool {
+	return slices.ContainsFunc(s.Fields, func(f plugins.FormField) bool { return f.Name == name && f.Setting == nil })
 }
 
 // isLocal reports whether the system is a file or a folder of this machine.
-func (s system) isLocal() bool { return s.ID == "sqlite" || s.ID == "file" }
+func (s system) isLocal() bool { return s.hasField("path") }
+
+// pathOfField returns the place of its value in a connection; nil for a part of the URL.
+func pathOfField(f plugins.FormField) client.JobPath {
+	if f.Setting == nil && f.Name == "password" {
+		return client.JobPath{"password"}
+	} else if f.Setting == nil {
+		return nil
+	}
+	path := client.JobPath{"parameter"}
+	for _, key := range f.Setting {
+		path = path.To(key)
+	}
+	return path
+}
 
 // join makes a URL of the fields.
 func (s system) join(form url.Values) string {
 	parts, usualPort := map[string]string{}, ""
-	for _, f := range s.fields {
+	for _, f := range s.Fields {
+		if f.Setting != nil {
+			continue
+		}
 		if parts[f.Name] = strings.TrimSpace(form.Get(f.Name)); f.Name == "port" {
 			usualPort = f.Example
 		}
 	}
-	scheme, server := s.ID, parts["host"]+parts["bucket"]
-	switch s.ID {
-	case otherSystem:
+	if s.ID == otherSystem {
 		return parts["url"]
-	case "sqlite":
-		return "sqlite:" + parts["path"]
-	case "file":
+	}
+	scheme, server := s.Schemes[0], parts["host"]+parts["bucket"]
+	switch {
+	case s.ID == folderSystem:
 		return "file://" + strings.TrimSuffix(parts["path"], "/") + "/"
-	case "iceberg": // the bare scheme means a metastore
-		scheme = "iceberg+http"
-	case "hive", "hbase": // only its port tells a server from a database
-		if server == "" {
-			return scheme + "://" + url.PathEscape(parts["database"])
-		}
+	case s.isLocal():
+		return scheme + ":" + parts["path"]
+	case s.NeedsPort && server == "":
+		return scheme + "://" + url.PathEscape(parts["database"])
+	case s.NeedsPort:
 		parts["port"] = cmp.Or(parts["port"], usualPort)
 	}
 	if strings.Contains(server, ":") && net.ParseIP(server) != nil {
@@ -152,7 +141,7 @@ func (s system) join(form url.Values) string {
 		server = url.User(parts["user"]).String() + "@" + server
 	}
 	if parts["tls"] != "" {
-		scheme = tlsSchemes[s.ID]
+		scheme = s.TLSScheme
 	}
 	if parts["database"] != "" {
 		server += "/" + url.PathEscape(parts["database"])
@@ -162,14 +151,14 @@ func (s system) join(form url.Values) string {
 	return scheme + "://" + server
 }
 
-// splitURL undoes join. A URL that the fields of its system cannot hold belongs to the system that takes any.
-func splitURL(address string) (system, url.Values) {
-	s := systemOfURL(address)
+// split undoes join. A URL that the fields of its system cannot hold belongs to the system that takes any.
+func (all systems) split(address string) (system, url.Values) {
+	s := all.ofURL(address)
 	scheme, rest, _ := strings.Cut(address, ":")
 	rest = strings.TrimPrefix(rest, "//")
 	parts := url.Values{"path": {rest}, "url": {address}}
 	server, path, _ := strings.Cut(rest, "/")
-	if path == "" && s.ID == "hive" {
+	if path == "" && s.NeedsPort && s.hasField("database") {
 		server, path = "", server
 	}
 	if u, err := url.Parse("//" + server); err == nil {
@@ -184,11 +173,11 @@ func splitURL(address string) (system, url.Values) {
 	if strings.Contains(rest, "/") {
 		parts.Set("folder", "/"+path)
 	}
-	if scheme == tlsSchemes[s.ID] {
+	if scheme == s.TLSScheme {
 		parts.Set("tls", "true")
 	}
 	if s.join(parts) != address {
-		s = systemNamed(otherSystem)
+		s = all.named(otherSystem)
 	}
 	return s, parts
 }

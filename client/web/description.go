@@ -3,20 +3,31 @@ package web
 import (
 	_ "embed"
 	"encoding/json"
-	"sync"
+	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/ui/page"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 //go:embed descriptions.zh-CN.json
 var chineseFile []byte
 
-// chineseDescriptions has the descriptions of the built-in settings, by their English text. A changed
+// translations has the Chinese descriptions of settings and labels of forms, by their English texts. A changed
 // description thus loses its translation, instead of keeping a wrong one.
-var chineseDescriptions = sync.OnceValues(func() (texts map[string]string, err error) {
-	err = json.Unmarshal(chineseFile, &texts)
+type translations map[string]string
+
+// translationsOf returns those of the pages, and those that some plugins bring.
+func translationsOf(list []plugins.Plugin) (texts translations, _ error) {
+	for _, p := range list {
+		if own := p.Presentation.Chinese; own != "" {
+			if err := json.Unmarshal([]byte(own), &texts); err != nil {
+				return nil, fmt.Errorf("read the Chinese texts of the plugin %s: %w", p.Name, err)
+			}
+		}
+	}
+	err := json.Unmarshal(chineseFile, &texts)
 	return texts, err
-})
+}
 
 // description is what a form says about a setting.
 type description struct {
@@ -24,12 +35,10 @@ type description struct {
 	Language page.Language
 }
 
-// describe translates the description of a setting. That of another module's plugin stays English.
-func describe(english string, to page.Language) description {
-	if to == page.Chinese {
-		if texts, err := chineseDescriptions(); err == nil && texts[english] != "" { // a test reads the file
-			return description{texts[english], to}
-		}
+// describe translates a text. One without a translation stays English.
+func (texts translations) describe(english string, to page.Language) description {
+	if to == page.Chinese && texts[english] != "" {
+		return description{texts[english], to}
 	}
 	return description{english, page.English}
 }

@@ -74,7 +74,7 @@ var idEscapes = strings.NewReplacer("job.content[0].", "", "job.", "", "paramete
 func (e *editor) field(path client.JobPath, s plugins.Setting, inner []plugins.Setting) field {
 	n := e.text.Get(path)
 	f := field{Setting: s, ID: "f-" + idEscapes.Replace(path.String()), Kind: kindOf(s, n, len(inner) > 0), IsSet: n != nil, Value: e.text.Text(path)}
-	f.Label, f.Description = e.labelOf(s.Key), describe(s.Doc, e.lang)
+	f.Label, f.Description = e.labelOf(s.Key), e.chinese.describe(s.Doc, e.lang)
 	if f.Kind == "secret" && s.Key == "password" { // its description is for those who write the file
 		f.Description = description{e.call.text("editor.passwordHelp"), e.lang}
 	}

@@ -42,21 +42,21 @@ type jobPlace struct {
 }
 
 func (e *editor) placeOf(which string) jobPlace {
-	side := e.draft.Side(e.text, which)
+	side, systems := e.draft.Side(e.text, which), e.systems()
 	if side.Connection != "" {
 		address := e.client.ConnectionText(side.Connection).Text(client.JobPath{"url"})
-		return jobPlace{systemOfURL(address), side.Connection, address}
+		return jobPlace{systems.ofURL(address), side.Connection, address}
 	}
 	text := func(steps ...any) string { return e.text.Text(client.ContentPath(which, "parameter").To(steps...)) }
-	p := jobPlace{System: systemNamed(side.Plugin), Name: side.Plugin}
+	p := jobPlace{System: systems.named(side.Plugin), Name: side.Plugin}
 	p.Address = cmp.Or(text("url"), text("host"), text("path"), text("path", 0), text("connection", 0, "jdbcUrl"), text("connection", 0, "jdbcUrl", 0))
-	if p.System.ID == "file" {
-		p.System = systemOfURL(p.Address)
+	if p.System.ID == folderSystem {
+		p.System = systems.ofURL(p.Address)
 	}
 	if strings.Contains(p.Address, "/"+uploadsFolder+"/") {
 		p.Name = e.call.text("upload.files")
 	} else if p.System.ID != otherSystem {
-		p.Name = e.call.text("system." + p.System.ID)
+		p.Name = p.System.Title
 	}
 	return p
 }
@@ -67,7 +67,7 @@ var createWithPath = client.ContentPath("writer", "parameter", "createWith")
 func (e *editor) side(which string) (*sideView, []field) {
 	v := &sideView{Side: e.draft.Side(e.text, which), Which: which, Connections: e.shownConnections(), HasRules: e.text.Get(client.ContentPath("tables")) != nil}
 	v.Examples = e.client.URLExamples()
-	v.IsNew, v.Place, v.Systems, v.UploadID = e.isLocated, e.placeOf(which), systems(), e.uploadID()
+	v.IsNew, v.Place, v.Systems, v.UploadID = e.isLocated, e.placeOf(which), e.systems(), e.uploadID()
 	v.Plugins = slices.DeleteFunc(e.client.Plugins(), func(p plugins.Description) bool {
 		return which == "reader" && !p.Reads || which == "writer" && !p.Writes
 	})

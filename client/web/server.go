@@ -4,6 +4,7 @@ import (
 	"embed"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/support/secretmask"
 	"github.com/weft-hadoop/weft/internal/ui/page"
+	"github.com/weft-hadoop/weft/plugins/all"
 )
 
 //go:embed templates texts styles scripts
@@ -40,6 +42,8 @@ type Server struct {
 	client  *client.Client
 	jobs    *os.Root // its name is an absolute path
 	kit     *page.Kit
+	tiles   systems // in English
+	chinese translations
 	mask    *secretmask.Masker // knows the secrets that the client has used
 	keys    *keys
 	team    *teamServer // nil if it serves one person
@@ -60,6 +64,11 @@ func New(o Options) (*Server, error) {
 	}
 	var err error
 	if s.client, err = client.New(o.Client); err != nil {
+		return nil, err
+	}
+	list := append(all.List(all.Needs{Printed: io.Discard}), o.Client.Plugins...)
+	s.tiles = systemsOf(list)
+	if s.chinese, err = translationsOf(list); err != nil {
 		return nil, err
 	}
 	if o.Jobs, err = filepath.Abs(o.Jobs); err == nil {

@@ -18,7 +18,7 @@ func (c *call) static() error {
 	case name == "weft.css":
 		style, err := c.kit.Style()
 		if err == nil {
-			c.send(http.StatusOK, "text/css; charset=utf-8", style)
+			c.send(http.StatusOK, "text/css; charset=utf-8", style+c.tiles.style())
 		}
 		return err
 	case name == "icon.svg":

@@ -41,23 +41,29 @@ func TestEveryTextHasBothLanguages(t *testing.T) {
 }
 
 func TestEverySettingOfAFormHasAChineseDescription(t *testing.T) {
-	texts, err := chineseDescriptions()
-	if err != nil {
-		t.Fatal(err)
-	}
+	u := newTestUI(t)
+	texts := u.chinese
 	settings := client.JobSettings()
-	for _, p := range newTestUI(t).client.Plugins() {
+	for _, p := range u.client.Plugins() {
 		settings = slices.Concat(settings, p.Reader, p.Writer)
 	}
 	unused := maps.Clone(texts)
 	for _, s := range settings {
 		delete(unused, s.Doc)
-		if s.Doc != "" && s.Level != plugins.LevelOld && !s.Ignored && describe(s.Doc, page.Chinese).Language != page.Chinese {
-			t.Errorf("descriptions.zh-CN.json lacks %s: %q", s.Key, s.Doc)
+		if s.Doc != "" && s.Level != plugins.LevelOld && !s.Ignored && texts.describe(s.Doc, page.Chinese).Language != page.Chinese {
+			t.Errorf("the zh-CN.json of its plugin lacks %s: %q", s.Key, s.Doc)
+		}
+	}
+	for _, s := range u.tiles {
+		delete(unused, s.Title)
+		for _, f := range append(slices.Clone(s.Fields), plugins.FormField{Label: s.FoldedLabel}) {
+			if delete(unused, f.Label); texts[f.Label] == "" && f.Label != strings.ToUpper(f.Label) {
+				t.Errorf("the zh-CN.json of %s lacks the label %q", s.ID, f.Label)
+			}
 		}
 	}
 	for english := range unused {
-		t.Errorf("descriptions.zh-CN.json has a description that no setting has: %q", english)
+		t.Errorf("a zh-CN.json has a text that no setting and no form has: %q", english)
 	}
 }
 

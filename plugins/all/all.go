@@ -43,23 +43,23 @@ type Needs struct {
 	Printed io.Writer
 }
 
-// List returns every plugin.
+// List returns every plugin, in the order in which the help and the pages show them.
 func List(n Needs) []plugins.Plugin {
 	txtfile := csv.Txtfile(n.Files)
 	hdfs.Txtfile(&txtfile, n.Files)
 	return slices.Concat(
-		[]plugins.Plugin{csv.Plugin(n.Files), txtfile},
-		[]plugins.Plugin{hdfs.New(n.Files), hive.Plugin(n.Files, n.Metastore, n.HiveServer)},
-		[]plugins.Plugin{mysql.Plugin(), oracle.Plugin(), postgresql.Plugin(), sqlite.Plugin(), sqlserver.Plugin()},
-		ftp.Plugins(n.Files),
-		s3.Plugins(n.Files),
-		[]plugins.Plugin{hbase.Plugin(n.HBase)},
+		[]plugins.Plugin{mysql.Plugin(), postgresql.Plugin(), oracle.Plugin(), sqlserver.Plugin(), sqlite.Plugin()},
+		[]plugins.Plugin{clickhouse.Plugin()},
+		[]plugins.Plugin{mongodb.Plugin()},
+		[]plugins.Plugin{hive.Plugin(n.Files, n.Metastore, n.HiveServer)},
 		[]plugins.Plugin{iceberg.Plugin(n.Files, n.Metastore)},
 		[]plugins.Plugin{paimon.Plugin(n.Files, n.Metastore)},
-		[]plugins.Plugin{clickhouse.Plugin()},
-		[]plugins.Plugin{kafka.Plugin()},
-		[]plugins.Plugin{mongodb.Plugin()},
+		[]plugins.Plugin{hbase.Plugin(n.HBase)},
 		[]plugins.Plugin{elasticsearch.Plugin()},
+		[]plugins.Plugin{kafka.Plugin()},
+		[]plugins.Plugin{hdfs.New(n.Files), csv.Plugin(n.Files), txtfile},
+		s3.Plugins(n.Files),
+		ftp.Plugins(n.Files),
 		stream.Plugins(n.Printed),
 	)
 }

@@ -20,9 +20,10 @@ var sample string
 func Plugin() plugins.Plugin {
 	usual := Connection{Database: "default"}
 	return plugins.Plugin{
-		Name:    "clickhouse",
-		Summary: "reads and writes tables of ClickHouse",
-		Sample:  sample,
+		Name:         "clickhouse",
+		Summary:      "reads and writes tables of ClickHouse",
+		Sample:       sample,
+		Presentation: presentation,
 		URLs: &plugins.URLs{Schemes: []string{"clickhouse", "clickhouse+https"}, Example: "clickhouse://user@host:8123/database/table",
 			ServerKeys: []string{"address", "ca", "connection"}, Locate: locate},
 		NewReaderConfig: func() plugins.Config { return &ReaderConfig{Connection: usual, Final: true} },

@@ -16,6 +16,7 @@ func Plugin() plugins.Plugin {
 		Aliases:         []string{"es", "elasticsearch6", "elasticsearch7", "opensearch"},
 		Summary:         "reads and writes indices of Elasticsearch and OpenSearch",
 		Sample:          sample,
+		Presentation:    presentation,
 		URLs:            urls,
 		NewReaderConfig: func() plugins.Config { return &ReaderConfig{Connection: defaultConnection()} },
 		NewWriterConfig: func() plugins.Config { return defaultWriterConfig() },

@@ -22,16 +22,17 @@ var (
 // Plugins returns "ftp" and "sftp". They differ only in the default of protocol.
 func Plugins(find fsys.Find) []plugins.Plugin {
 	return []plugins.Plugin{
-		plugin("ftp", "reads and writes files on an FTP or FTPS server", ftpSample, find),
-		plugin("sftp", "reads and writes files on an SFTP server", sftpSample, find),
+		plugin("ftp", "reads and writes files on an FTP or FTPS server", ftpSample, ftpPresentation, find),
+		plugin("sftp", "reads and writes files on an SFTP server", sftpSample, sftpPresentation, find),
 	}
 }
 
-func plugin(name, summary, sample string, find fsys.Find) plugins.Plugin {
+func plugin(name, summary, sample string, shown plugins.Presentation, find fsys.Find) plugins.Plugin {
 	return plugins.Plugin{
 		Name:            name,
 		Summary:         summary,
 		Sample:          sample,
+		Presentation:    shown,
 		URLs:            urlsOf(name),
 		NewReaderConfig: func() plugins.Config { return newReaderConfig(name) },
 		NewWriterConfig: func() plugins.Config { return newWriterConfig(name) },

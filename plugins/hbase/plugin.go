@@ -22,6 +22,7 @@ func Plugin(find hbaseclient.Find) plugins.Plugin {
 		Aliases:         []string{"hbase11x", "hbase20x", "hbase14", "hbase2"},
 		Summary:         "reads and writes tables of HBase",
 		Sample:          sample,
+		Presentation:    presentation,
 		URLs:            urls,
 		NewReaderConfig: func() plugins.Config { return &ReaderConfig{Mode: modeNormal} },
 		NewWriterConfig: func() plugins.Config { return &WriterConfig{Mode: modeNormal, NullMode: nullSkip, WAL: true} },

@@ -16,6 +16,7 @@ var sample string
 func New(find fsys.Find) plugins.Plugin {
 	p := tablefiles.Plugin(find)
 	p.Name, p.Summary, p.Sample = "hdfs", "reads and writes text, ORC and Parquet files on HDFS or a local disk", sample
+	p.Presentation = presentation
 	p.URLs = fileurl.Hadoop
 	return p
 }

@@ -25,6 +25,7 @@ func Plugin(find fsys.Find, connect Connect, open OpenSession) plugins.Plugin {
 		Name:            "hive",
 		Summary:         "reads and writes Hive tables through the metastore",
 		Sample:          sample,
+		Presentation:    presentation,
 		URLs:            urls,
 		NewReaderConfig: func() plugins.Config { return &ReaderConfig{} },
 		NewWriterConfig: func() plugins.Config { return newWriterConfig() },

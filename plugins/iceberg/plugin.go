@@ -38,9 +38,10 @@ type services struct {
 func Plugin(find fsys.Find, connect Connect) plugins.Plugin {
 	s := services{find, connect, new(recentLoads)}
 	return plugins.Plugin{
-		Name:    "iceberg",
-		Summary: "reads and writes tables of Apache Iceberg",
-		Sample:  sample,
+		Name:         "iceberg",
+		Summary:      "reads and writes tables of Apache Iceberg",
+		Sample:       sample,
+		Presentation: presentation,
 		URLs: &plugins.URLs{Schemes: []string{"iceberg", "iceberg+http", "iceberg+https"}, Locate: locate,
 			Example:    "iceberg+https://host:8181/database/table, or iceberg://metastore:9083/database/table",
 			ServerKeys: []string{"uri", "catalogType", "warehouse", "tokenUri", "ca", "proxy", "hadoopConfig"}},

@@ -19,9 +19,10 @@ var sample string
 // Plugin returns the plugin "kafka".
 func Plugin() plugins.Plugin {
 	return plugins.Plugin{
-		Name:    "kafka",
-		Summary: "reads and writes topics of Apache Kafka",
-		Sample:  sample,
+		Name:         "kafka",
+		Summary:      "reads and writes topics of Apache Kafka",
+		Sample:       sample,
+		Presentation: presentation,
 		URLs: &plugins.URLs{Schemes: []string{"kafka", "kafka+tls"}, Example: "kafka://host:9092/topic, or kafka+tls://user@host:9093/topic",
 			ServerKeys: []string{"brokers", "tls", "ca", "mechanism", "keytab", "serviceName", "cert", "certKey", "registry",
 				"brokerList", "properties", "consumerSettings", "producerSettings"}, Locate: locate},

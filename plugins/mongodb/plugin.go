@@ -12,9 +12,10 @@ var sample string
 // Plugin returns the plugin "mongodb".
 func Plugin() plugins.Plugin {
 	return plugins.Plugin{
-		Name:    "mongodb",
-		Summary: "reads and writes collections of MongoDB",
-		Sample:  sample,
+		Name:         "mongodb",
+		Summary:      "reads and writes collections of MongoDB",
+		Sample:       sample,
+		Presentation: presentation,
 		URLs: &plugins.URLs{Schemes: []string{"mongodb", srvScheme}, Example: "mongodb://user@host:27017/database/collection",
 			ServerKeys: []string{"address", "srv", "parameters", "tls", "url", "connection"}, Locate: locate},
 		NewReaderConfig: func() plugins.Config { return &ReaderConfig{Connection: defaultConnection()} },

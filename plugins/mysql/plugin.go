@@ -21,6 +21,7 @@ func Plugin() plugins.Plugin {
 		Aliases:         []string{"oceanbase", "polardb"},
 		Summary:         "reads and writes tables of MySQL and MariaDB",
 		Sample:          sample,
+		Presentation:    presentation,
 		URLs:            system.URLs(urlForm),
 		NewReaderConfig: newConfig,
 		NewReader:       NewReader,

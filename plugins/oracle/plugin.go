@@ -16,6 +16,7 @@ var sample string
 // Plugin returns the plugin for plugins/all.
 func Plugin() plugins.Plugin {
 	p := system.Plugin("reads tables and queries of Oracle, and writes tables", sample)
+	p.Presentation = presentation
 	p.URLs = urls.URLs(sqlconn.URLForm{Schemes: []string{"oracle", "jdbc:oracle"}, Example: "oracle://user@host/service/schema.table",
 		HasSchemas: true, Fold: upper, OpaquePrefix: "jdbc:oracle:"})
 	return p

@@ -21,6 +21,7 @@ func Plugin() plugins.Plugin {
 		Aliases:         []string{"gaussdb", "greenplum", "kingbase", "kingbasees", "opengauss"},
 		Summary:         "reads tables and queries of PostgreSQL, and writes tables",
 		Sample:          sample,
+		Presentation:    presentation,
 		URLs:            system.URLs(urlForm),
 		NewReaderConfig: newConfig,
 		NewReader:       NewReader,

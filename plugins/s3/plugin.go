@@ -19,10 +19,9 @@ var (
 
 // Plugins returns "s3" and "oss".
 func Plugins(find fsys.Find) []plugins.Plugin {
-	return []plugins.Plugin{
-		plugin("s3", "reads and writes objects on S3, with the settings of Addax and ChunJun", s3Sample, addax, find),
-		plugin("oss", "reads and writes objects on Alibaba's OSS, with the settings of DataX", ossSample, dataX, find),
-	}
+	s3 := plugin("s3", "reads and writes objects on S3, with the settings of Addax and ChunJun", s3Sample, addax, find)
+	s3.Presentation = presentation
+	return []plugins.Plugin{s3, plugin("oss", "reads and writes objects on Alibaba's OSS, with the settings of DataX", ossSample, dataX, find)}
 }
 
 func plugin(name, summary, sample string, usual tool, find fsys.Find) plugins.Plugin {

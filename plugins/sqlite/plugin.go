@@ -24,6 +24,7 @@ var sample string
 // Plugin returns the plugin for plugins/all.
 func Plugin() plugins.Plugin {
 	p := system.Plugin("reads tables and queries of SQLite files, and writes tables", sample)
+	p.Presentation = presentation
 	p.URLs = urls.URLs(urlForm)
 	p.Traits.HasSubsets = true
 	return p

@@ -16,6 +16,7 @@ var sample string
 func Plugin() plugins.Plugin {
 	shared := newSystem(ReadOptions{}).Plugin("reads tables and queries of SQL Server, and writes tables", sample)
 	p := shared
+	p.Presentation = presentation
 	p.URLs = urls.URLs(sqlconn.URLForm{Schemes: []string{"sqlserver", "jdbc:sqlserver"}, Example: "sqlserver://user@host/database/schema.table", HasSchemas: true})
 	p.NewReaderConfig = func() plugins.Config {
 		return &Config{Config: *shared.NewReaderConfig().(*sqldriver.Config)}

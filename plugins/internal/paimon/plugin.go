@@ -31,9 +31,10 @@ type services struct {
 func Plugin(find fsys.Find, connect lake.Connect) plugins.Plugin {
 	s := services{find, connect}
 	return plugins.Plugin{
-		Name:    "paimon",
-		Summary: "reads and writes tables of Apache Paimon",
-		Sample:  sample,
+		Name:         "paimon",
+		Summary:      "reads and writes tables of Apache Paimon",
+		Sample:       sample,
+		Presentation: presentation,
 		URLs: &plugins.URLs{Schemes: []string{"paimon", "paimon+file", "paimon+hdfs", "paimon+s3"}, Locate: locate,
 			Example:    "paimon://database/table, or paimon+hdfs:///warehouse/database/table",
 			ServerKeys: []string{"uri", "warehouse", "hadoopConfig"}},

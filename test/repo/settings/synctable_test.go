@@ -13,16 +13,20 @@ import (
 var markedTargets = regexp.MustCompile(`(?s)(<!-- make generate: targets of a sync -->\n).*?(<!-- end of targets -->)`)
 
 func TestTablesAreCurrentForSyncs(t *testing.T) {
-	const page = root + "/docs/choose.md"
+	wantTable(t, root+"/docs/choose.md", markedTargets, tableOfTargets(t))
+}
+
+// wantTable expects a table between the two marks of a page, or writes it there.
+func wantTable(t *testing.T, page string, marks *regexp.Regexp, table string) {
 	old, err := os.ReadFile(page)
-	if err != nil || !markedTargets.Match(old) {
-		t.Fatalf("%s has no table of targets: %v", page, err)
+	if err != nil || !marks.Match(old) {
+		t.Fatalf("%s lacks the marks of its table: %v", page, err)
 	}
-	text := markedTargets.ReplaceAllString(string(old), "${1}\n"+tableOfTargets(t)+"\n${2}")
+	text := marks.ReplaceAllString(string(old), "${1}\n"+table+"\n${2}")
 	switch {
 	case text == string(old):
 	case os.Getenv("WEFT_REWRITE") == "":
-		t.Errorf("%s has a stale table of targets: run make generate", page)
+		t.Errorf("%s has a stale table: run make generate", page)
 	default:
 		if err := os.WriteFile(page, []byte(text), 0o644); err != nil {
 			t.Fatal(err)

@@ -50,6 +50,7 @@ func (e excerpt) text(t *testing.T) (text string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	page = markedURLs.ReplaceAll(page, []byte("{systems}")) // weft help asks the plugins of its program
 	for _, heading := range e.headings {
 		_, section, found := strings.Cut(string(page), "# "+heading+"\n")
 		if !found {
