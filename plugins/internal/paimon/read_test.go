@@ -68,6 +68,6 @@ func TestOtherMergeEnginesAreReadOnlyAfterACompaction(t *testing.T) {
 func TestFilterSkipsPartitions(t *testing.T) {
 	tb, copied := pairs(t, `"partition":"v"`, `write [1,"a"], [2,"b"], [3,"c"], [4,null]`), newTable(t)
 	must(t, os.RemoveAll(tb.folder()+"/v=a"))
-	copied.weft("copy", tb, "--filter=v >= 'b'").Want(t, 0)
+	copied.weft("copy", tb, "--where=v >= 'b'").Want(t, 0)
 	sameRows(t, "Java", copied.java("read"), []string{`{"id":2,"v":"b"}`, `{"id":3,"v":"c"}`})
 }

@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/google/uuid"
-
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -60,10 +58,12 @@ func (w *writer) Fence(ctx context.Context, generation int64, adopted []plugins.
 	return w.fence().Raise(ctx, generation, adopted)
 }
 
-// stage stores a value in the folder of the run, and returns its name.
+// stage stores a value in the folder of the run, and returns its name. That follows from the value, so a repeated plan
+// without new files is the same.
 func (w *writer) stage(ctx context.Context, value any) (string, error) {
-	name := uuid.NewString() + ".json"
-	return name, w.WriteFile(ctx, w.runFolder()+"/"+name, jsonOf(value))
+	data := jsonOf(value)
+	name := digestOf(string(data)) + ".json"
+	return name, w.ReplaceFile(ctx, w.runFolder()+"/"+name, data)
 }
 
 func (w *writer) readStaged(ctx context.Context, name string, value any) error {

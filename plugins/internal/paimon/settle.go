@@ -162,7 +162,7 @@ func (s *settler) settleBuckets(ctx context.Context, staged stagedUnit, units []
 	if w.config.syncs() && w.sync.Reads == plugins.ReadsAllRows {
 		maps.Copy(places, old)
 	}
-	return parallel.Each(ctx, bucketsAtOnce, sortedPlaces(places), func(ctx context.Context, _ int, p place) error {
+	err = parallel.Each(ctx, bucketsAtOnce, sortedPlaces(places), func(ctx context.Context, _ int, p place) error {
 		b := &bucket{settler: s, place: p, sequence: s.router.sequences[p]}
 		added, err := b.settle(ctx, fresh[p], noted[p], old[p])
 		var index []indexEntry
@@ -175,6 +175,8 @@ func (s *settler) settleBuckets(ctx context.Context, staged stagedUnit, units []
 		s.changes = *s.changes.Plus(&b.counted)
 		return err
 	})
+	slices.SortStableFunc(s.result.Added, func(a, b entry) int { return comparePlaces(a.place(), b.place()) })
+	return err
 }
 
 // reroute divides the rows of a partition anew if its index has changed since a slot has read it, or if a bucket would get
