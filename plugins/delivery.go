@@ -14,6 +14,9 @@ type Delivery struct {
 	Repeat Repetition `json:"repeat,omitempty"`
 	// IsAtomic says that the commit shows all rows of a table at once, also if it is killed. It needs VisibleAtCommit.
 	IsAtomic bool `json:"atomic,omitempty"`
+	// CommitsUpsert says that the run is an upsert, although its rows wait for the commit. It needs RepeatMerges. The engine
+	// then keeps older values from replacing newer ones, as it does for a target that is changed in place.
+	CommitsUpsert bool `json:"commits_upsert,omitempty"`
 	// MovesFiles says that the commit plan names each file that it moves into a folder. It needs TargetInfo.CheckCommit.
 	MovesFiles bool `json:"moves_files,omitempty"`
 	// ChecksKeys says that the target may refuse a row because an earlier one has the same key.
@@ -62,13 +65,13 @@ const (
 // IsDirect reports whether rows are visible before the commit. A failed run then leaves some of them in the target.
 func (d Delivery) IsDirect() bool { return d.Visible != VisibleAtCommit }
 
-// WritesByKey reports whether the writer changes the target in place, so that a new run may write the same rows again.
+// WritesByKey reports whether the writer changes the rows of the target by their keys, so that a new run may write the same rows again.
 // A target that skips rows and seals units does not count, because its checkpoints continue a stopped run.
 func (d Delivery) WritesByKey() bool {
 	if d.Repeat == RepeatSkips {
 		return d.Visible == VisibleAtWrite
 	}
-	return d.Repeat == RepeatMerges && d.IsDirect()
+	return d.Repeat == RepeatMerges && (d.IsDirect() || d.CommitsUpsert)
 }
 
 // AddsDirectly reports whether a failed run leaves rows that a new run would add a second time.

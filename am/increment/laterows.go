@@ -93,7 +93,7 @@ func (s *search) planLateRows(ctx context.Context, loads []load) error {
 // name of the target changes with time, or if postSql moves it.
 func (s *search) mergesRows() bool {
 	name := fullName(s.Stream.Target)
-	isUpsert := s.delivery.Repeat == plugins.RepeatMerges && s.delivery.IsDirect() && !s.Spec.Setting.RequireEmptyTarget
+	isUpsert := s.delivery.Repeat == plugins.RepeatMerges && s.delivery.WritesByKey() && !s.Spec.Setting.RequireEmptyTarget
 	keepsRows := s.removal.Extent == "" && !s.Spec.Writer.Has("postSql")
 	return isUpsert && keepsRows && !hasTime(name) && !strings.Contains(name, "{")
 }

@@ -77,6 +77,8 @@ func checkDelivery(s *Writer, w plugins.Writer) error {
 		return errors.New("the Delivery does not say what a repeated row does")
 	case d.IsAtomic && d.IsDirect():
 		return errors.New("the Delivery is atomic, but rows are visible before the commit")
+	case d.CommitsUpsert && d.Repeat != plugins.RepeatMerges:
+		return errors.New("the Delivery has CommitsUpsert, but not RepeatMerges")
 	case d.MovesFiles != (info.CheckCommit != nil):
 		return errors.New("the writer must have both MovesFiles and CheckCommit, or neither")
 	case keepsLedger && d.Ledger == "":

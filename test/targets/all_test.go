@@ -94,7 +94,10 @@ func TestAnswerOnYARN(t *testing.T) {
 	playTargets(t, onYARN, named("one day/other source"), "hive")
 }
 
-func TestPaimonOnYARN(t *testing.T) { playTargets(t, onYARN, named("sync/columns"), "paimon") }
+// TestPaimonOnYARN has a table of the metastore, and one in a warehouse folder.
+func TestPaimonOnYARN(t *testing.T) {
+	playTargets(t, onYARN, named("sync/columns", "append/kills"), "paimon", "paimon-hdfs")
+}
 
 func TestOthersOnYARN(t *testing.T) {
 	playTargets(t, onYARN, sample(t), onCluster(t, slices.Concat(networkTargets, []string{"hdfs", "hive", "hbase"})...)...)

@@ -51,9 +51,12 @@ var gate = map[string][]string{
 	"hive-partition":     {"replace/kills"},
 	"hive-transactional": {"append/kills"},
 	"iceberg":            {"append/kills", "one day/empty day"},
-	"paimon":             {"append/kills"},
-	"paimon-dynamic":     {"CDC/columns"},
-	"paimon-s3":          {"sync/after a copy"},
+	"paimon": {"append/kills",
+		"upsert/old day", // the engine took an upsert at the commit for an append, and let old values win
+	},
+	"paimon-dynamic": {"CDC/columns"},
+	"paimon-hdfs":    {"append/columns"},
+	"paimon-s3":      {"sync/after a copy"},
 	"hbase": {"upsert/kills",
 		"upsert/key of two texts", // 0.7.0 joined different keys into one row key
 	},

@@ -23,16 +23,7 @@ func (c *secureCluster) teamFolder(t *testing.T, name string) string {
 }
 
 func inHDFS(t *testing.T, s *site) schema {
-	var h *cluster.Hadoop
-	var parent string
-	if s.secure != nil {
-		h, parent = s.secure.hadoop.Hadoop, s.secure.teamFolder(t, newName())
-	} else {
-		h = server(t, "HDFS", func(ctx context.Context) (*cluster.Hadoop, error) {
-			return cluster.StartHadoop(ctx, cluster.HadoopOptions{HDFSOnly: true})
-		})
-		parent = "/tmp/" + newName()
-	}
+	h, parent := s.newFolderOnHDFS(t)
 	return func(table string) *place {
 		folder := parent + "/" + table
 		files := compare.WebHDFS{Base: h.ActiveNNWeb(), Path: folder, User: h.Superuser()}
@@ -41,6 +32,16 @@ func inHDFS(t *testing.T, s *site) schema {
 			list: func() ([]string, error) { return h.List(t.Context(), parent) },
 			drop: func() error { return h.Remove(t.Context(), folder) }}
 	}
+}
+
+// newFolderOnHDFS returns the Hadoop of the site, and a path that no other test has.
+func (s *site) newFolderOnHDFS(t *testing.T) (*cluster.Hadoop, string) {
+	if s.secure != nil {
+		return s.secure.hadoop.Hadoop, s.secure.teamFolder(t, newName())
+	}
+	return server(t, "HDFS", func(ctx context.Context) (*cluster.Hadoop, error) {
+		return cluster.StartHadoop(ctx, cluster.HadoopOptions{HDFSOnly: true})
+	}), "/tmp/" + newName()
 }
 
 // hive returns the Hive of the site.

@@ -67,7 +67,7 @@ func (p *play) beginNight() {
 func playOverlap(p *play) {
 	p.beginNight()
 	d := p.declared()
-	slowNight, elsewhere := p.night, p.home
+	slowNight, elsewhere, earlier := p.night, p.home, p.before
 	if p.mode == increment { // one state folder has a lock for this
 		elsewhere = p.elsewhereIfRecorded()
 	}
@@ -89,6 +89,10 @@ func playOverlap(p *play) {
 		p.check()
 	case p.mode == firstCopy:
 		p.load(p.home, p.command(slowNight))
+	case second.Code == 0 && first.Code != 0 && d.CommitsUpsert: // the slow run has left no row
+		p.want = earlier
+		p.expectSource()
+		p.check()
 	case second.Code == 0 && (first.Code == 0 || p.mode.Effect == scenario.Mirrors):
 		p.check()
 	default:

@@ -89,6 +89,16 @@ func inPaimonOfMetastore(t *testing.T, c *secureCluster, flags []string) schema 
 	}
 }
 
+func inPaimonOnHDFS(t *testing.T, s *site) schema {
+	h, warehouse := s.newFolderOnHDFS(t)
+	return func(table string) *place {
+		files := compare.WebHDFS{Base: h.ActiveNNWeb(), Path: warehouse + "/shop.db/" + table, User: h.Superuser()}
+		return &place{url: "paimon+hdfs://" + warehouse + "/shop/" + table, env: h.ClientEnv(),
+			read: func() ([]row, error) { return readCopyOfPaimon(t, files) },
+			drop: func() error { return h.Remove(t.Context(), files.Path) }}
+	}
+}
+
 func inPaimonOnS3(t *testing.T, _ *site) schema {
 	bucket := dbrig.Shared.Bucket(t, cluster.MinIO)
 	return func(table string) *place {

@@ -148,6 +148,7 @@ var targets = []*target{
 	{name: "paimon", plugin: "paimon", kind: "Paimon", group: paimonTables, days: inRows, modes: modes, open: inPaimon()},
 	{name: "paimon-dynamic", plugin: "paimon", group: paimonVariants, modes: []*mode{upsert, cdc}, isVariant: true,
 		open: inPaimon(`--writer=properties={"bucket": "-1", "dynamic-bucket.target-row-num": "4"}`)},
+	{name: "paimon-hdfs", plugin: "paimon", group: paimonVariants, modes: []*mode{appending}, isVariant: true, open: inPaimonOnHDFS},
 	{name: "paimon-s3", plugin: "paimon", group: paimonVariants, modes: []*mode{syncing}, isVariant: true, open: inPaimonOnS3},
 	{name: "hbase", plugin: "hbase", kind: "HBase", group: icebergAndHBase, modes: []*mode{firstCopy, upsert, replace, syncing, cdc}, open: inHBase, hasKey: true},
 

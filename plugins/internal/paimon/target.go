@@ -59,7 +59,7 @@ func (w *writer) TargetInfo() plugins.TargetInfo {
 		info.CountLostPartitions = w.countLostPartitions
 	}
 	if c.syncs() || c.WriteMode == modeUpsert {
-		info.Delivery.Repeat = plugins.RepeatMerges
+		info.Delivery.Repeat, info.Delivery.CommitsUpsert = plugins.RepeatMerges, !c.syncs()
 	}
 	return info
 }

@@ -4,6 +4,7 @@ package paimon_test
 
 import (
 	"context"
+	"database/sql"
 	"fmt"
 	"os/exec"
 	"path/filepath"
@@ -12,9 +13,11 @@ import (
 	"testing"
 
 	"github.com/google/uuid"
+	_ "modernc.org/sqlite" // the driver of the source
 
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/rig"
 )
 
 // keyValues has values of each type whose order or hash is easy to get wrong.
@@ -259,4 +262,20 @@ func TestManyCommitsMergeManifestsAndSmallFiles(t *testing.T) {
 	if rows, files := tb.java("read"), tb.java("files"); len(rows) != 32*12 || len(files) > 6 {
 		t.Errorf("Java reads %d rows in %d files", len(rows), len(files))
 	}
+}
+
+func TestIncrementalUpsertFindsLateRows(t *testing.T) {
+	tb, file := newTable(t), filepath.Join(t.TempDir(), "shop.db")
+	db, err := sql.Open("sqlite", file)
+	must(t, err)
+	defer db.Close()
+	for _, night := range []string{
+		"CREATE TABLE t (id INTEGER PRIMARY KEY, version INTEGER NOT NULL); INSERT INTO t VALUES (1, 10), (2, 30)",
+		"INSERT INTO t VALUES (3, 20); UPDATE t SET version = 40 WHERE id = 1",
+	} {
+		_, err := db.ExecContext(t.Context(), night)
+		must(t, err)
+		rig.New(t, nil, nil, &program).Weft(t, "copy", "sqlite:"+file+"/t", tb.url(), "--upsert", "--incremental=version", "--state-dir", tb.state).Want(t, 0)
+	}
+	sameRows(t, "Java", tb.java("check", "read"), []string{`{"id":1,"version":40}`, `{"id":2,"version":30}`, `{"id":3,"version":20}`})
 }
