@@ -72,6 +72,7 @@ func (e *env) main(ctx context.Context, args []string) int {
 	e.stdout, e.stderr = controlEscaper{w: e.stdout}, controlEscaper{w: e.stderr}
 	root := newRootCommand(e)
 	root.SetArgs(args)
+	withShortHelp(root, args)
 	cmd, err := root.ExecuteContextC(ctx)
 	err = explainMissingEqualsSign(cmd, args, err)
 	return e.reportError(interrupted(ctx, explainSingleDash(cmd, args, err)))

@@ -14,14 +14,14 @@ import (
 var flagGroups = []struct{ title, names string }{
 	{"Common flags", "table exclude where key append replace upsert skip-existing by every error-limit dry-run save"},
 	{"Select tables and rows", "schema table-where subset subset-rows subset-whole subset-children query limit current"},
-	{"Rename, mask and change columns", "columns rename as merge drop mask mask-key pseudonyms column hmac-key"},
+	{"Rename, mask and change columns", "columns rename snake-case as merge drop mask mask-key pseudonyms column hmac-key"},
 	{"Created tables and schema changes", "schema-only data-only with type partition missing-sql rebuild prune"},
-	{"Read files", "delimiter encoding header no-header skip-rows skip-last-rows short-rows sheet rows-path flatten"},
+	{"Read files", "delimiter encoding header no-header skip-rows skip-last-rows short-rows comment sheet rows-path flatten explode"},
 	{"Write files", "format single-file nested escape-formulas"},
 	{"Incremental loads and change data capture (CDC)", "incremental new-files after from until accept-deleted history on-gap look-back compare-every audit-budget poll"},
 	{"Deletes and overwrites", "deletes deleted-column allow-mass-delete take-over keep-days replace-old-day"},
 	{"Speed and clusters", "slots submit cluster detach"},
-	{"Schedulers and retries", "name param run-id logical-date again allow-older accept-changed no-attach give-up fail-on-empty progress state-dir"},
+	{"Schedulers and retries", "name param run-id logical-date planned-time again allow-older accept-changed no-attach give-up fail-on-empty progress state-dir"},
 	{"Further settings and checks", "reader writer setting strict no-check"},
 }
 

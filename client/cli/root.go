@@ -27,11 +27,11 @@ files of FlinkX and DataX, and the commands of Sqoop.
 
 weft help explains an error code, such as E3006, and these topics:
 ` + strings.Join(topicNames(), ", ") + ".",
-		Example: `  weft sync mysql://etl@db1/shop postgresql://etl@dwh/reports
-  weft sync mysql://etl@db1/shop postgresql://etl@dwh/reports --by log --every 100ms
+		Example: `  weft run quickstart
   weft copy orders.csv sqlite:shop.db/orders
-  weft submit job.json -p bizdate=20260301
-  weft run quickstart`,
+  weft sync mysql://etl@db1/shop postgresql://etl@dwh/reports
+  weft sync mysql://etl@db1/shop postgresql://etl@dwh/reports --by log --every 100ms
+  weft submit job.json -p bizdate=20260301`,
 		SilenceErrors:              true,
 		SuggestionsMinimumDistance: 2,
 		SilenceUsage:               true,
