@@ -63,6 +63,8 @@ type Options struct {
 	// Missing returns an error if the process has lost something since its start, such as files
 	// in its working folder. It may be nil. See [slot.attributeToRemoval].
 	Missing func() error
+	// Renew returns the job with its current passwords, before each round of RunRounds. It may be nil.
+	Renew job.Renewal
 	// MemoryBytes is the container's size. It limits the whole process; 0 sets no limit.
 	MemoryBytes int64
 	// Lease and ReportEvery override the pump's defaults.

@@ -3,12 +3,11 @@ package container
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 )
 
 // RunRounds is Run for a repeated run. It asks the master for a round, works for that, calls afterRound, and asks again.
-func RunRounds(ctx context.Context, o Options, renew job.Renewal, afterRound func()) error {
+func RunRounds(ctx context.Context, o Options, afterRound func()) error {
 	idle := &slot{o: &o}
 	for {
 		a, err := idle.next(ctx)
@@ -18,8 +17,10 @@ func RunRounds(ctx context.Context, o Options, renew job.Renewal, afterRound fun
 		if a.Round == "" {
 			continue
 		}
-		if o.Spec, err = renew(ctx, o.Spec); err != nil {
-			return err
+		if o.Renew != nil {
+			if o.Spec, err = o.Renew(ctx, o.Spec); err != nil {
+				return err
+			}
 		}
 		round := o
 		round.Run, round.Folder = a.Round, o.Folder.OfRound(a.Round)

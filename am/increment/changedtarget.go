@@ -163,7 +163,7 @@ func isBypassable(ctx context.Context, p checkpoint.Position, t plugins.Target) 
 
 // NoteBypass is for a run that is not incremental, before its first row. It marks the positions that jobs of its name have
 // for its target, if it removes rows there or reads the same source. The tables of a run share look.
-func NoteBypass(ctx context.Context, o Options, writer plugins.Writer, look *JobLook) (err error) {
+func (look *JobLook) NoteBypass(ctx context.Context, o Options, writer plugins.Writer) (err error) {
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, nil, o.Log)
 	if err != nil {
 		return err

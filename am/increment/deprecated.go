@@ -5,9 +5,17 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
-// These methods were released, so other modules may call them. weft does not.
+// These functions were released, so other modules may call them. weft does not.
+
+// NoteBypass marks the positions that a run without increColumn passes by.
+//
+// Deprecated: Use JobLook.NoteBypass.
+func NoteBypass(ctx context.Context, o Options, writer plugins.Writer) error {
+	return new(JobLook).NoteBypass(ctx, o, writer)
+}
 
 // LookBack lets a reader also read all rows of its look-back, whether they are late or not.
 //

@@ -9,7 +9,6 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
@@ -180,7 +179,7 @@ func (r *Run) prepareTarget(ctx context.Context, target plugins.Committer, state
 	}
 	if r.plan.SourceKey == "" {
 		err := retry.Insist(ctx, r.Log, step.PrepareDeadline, "look for positions of the target", func(ctx context.Context) error {
-			return increment.NoteBypass(ctx, r.positionOptions(), r.committer, &r.o.Parent.positions)
+			return r.o.Parent.positions.NoteBypass(ctx, r.positionOptions(), r.committer)
 		})
 		if err != nil {
 			return fmt.Errorf("look for positions of the target: %w", err)

@@ -42,7 +42,8 @@ func (p *Process) MoveRows(ctx context.Context, c Container) error {
 		Spec: p.Spec, Registry: p.Session.Registry, Folder: p.Folder, PlanStreamed: plan.ForStream,
 		Missing: p.missingFile, MemoryBytes: p.MemoryMiB << 20, Log: p.Session.Log}
 	if p.Spec.Repeats() {
-		err = container.RunRounds(ctx, o, p.renewPasswords, func() {
+		o.Renew = p.renewPasswords
+		err = container.RunRounds(ctx, o, func() {
 			p.Session.Warnings.Reset()
 			rounds.TrimLog(os.Stderr, o.Log)
 		})
