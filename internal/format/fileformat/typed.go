@@ -44,6 +44,8 @@ type TypedOptions struct {
 	Compress string
 	// CompressesFast prefers the lowest level of the codec.
 	CompressesFast bool
+	// Shares is the number of files that share the memory of one; 0 means 1. Parquet then has smaller pages and row groups.
+	Shares int
 	// Settings are the job's own settings of the format.
 	Settings map[string]any
 	// Zone is the job's time zone.

@@ -33,8 +33,9 @@ type writer struct {
 	columns []*column // their leaves
 	pages   pool
 	encoder *pageEncoder
-	// pageBytes is the size at which a page ends.
-	pageBytes int
+	// pageBytes and groupBytes are the sizes at which a page and a row group end.
+	pageBytes  int
+	groupBytes int64
 
 	rows   int64 // of the open row group
 	groups []groupMeta
@@ -84,7 +85,9 @@ func CreateRows(file io.Writer, row *hivetype.Type, o fileformat.TypedOptions) (
 		}
 		w.nodes = append(w.nodes, n)
 	}
-	w.pageBytes = min(max(openBytes/len(w.columns), minPageBytes), maxPageBytes)
+	shares := max(o.Shares, 1)
+	w.pageBytes = max(min(openBytes/len(w.columns), maxPageBytes)/shares, minPageBytes)
+	w.groupBytes = int64(groupBytes / shares)
 	w.pages.blockBytes = min(w.pageBytes, 64<<10)
 	for _, c := range w.columns {
 		c.chunk.pool = &w.pages
@@ -125,7 +128,7 @@ func (w *writer) Write(columns []plugins.Vector, from, to int) error {
 			return err
 		}
 	}
-	if w.HeldBytes() < groupBytes {
+	if w.HeldBytes() < w.groupBytes {
 		return nil
 	}
 	return w.endGroup()

@@ -128,7 +128,17 @@ func (o *output) chooseRuns(files []entry) (chosen []entry, level int, isAll boo
 // mergeRuns writes only the files again that overlap, are small, or have deletes that can go. Others change only their level.
 func (o *output) mergeRuns(ctx context.Context, v *view, c *compaction, bucket []entry) error {
 	chosen, level, isAll := o.chooseRuns(bucket)
-	files, err := v.dataFiles(chosen)
+	files, err := v.dataFiles(bucket)
+	if err != nil {
+		return err
+	}
+	// The files of a first load become one sorted run at once. Otherwise they would let a small change rewrite the bucket.
+	isFirstLoad := len(c.levels) == 0 && len(files) > 1 && len(sections(files)) == len(files)
+	if isFirstLoad {
+		level, isAll = int(o.levels)-1, true
+	} else {
+		files, err = v.dataFiles(chosen)
+	}
 	if len(files) == 0 || err != nil {
 		return err
 	}
@@ -149,9 +159,7 @@ func (o *output) mergeRuns(ctx context.Context, v *view, c *compaction, bucket [
 		c.added, rest = append(c.added, o.asCompacted(merged)...), nil
 		return err
 	}
-	groups := sections(files)
-	isFirstLoad := len(groups) == len(bucket) && len(c.levels) == 0 // it is cheap to load, and the next compaction joins its files
-	for _, section := range groups {
+	for _, section := range sections(files) {
 		e := *section[0].entry
 		if len(section) > 1 || isAll && section[0].HasDeletes || o.isSmall(e) && !isFirstLoad {
 			rest = append(rest, section...)

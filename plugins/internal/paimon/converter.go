@@ -32,7 +32,7 @@ func (w *writer) newConverter(from, to []plugins.Column, given []int) (c *conver
 	d := w.design
 	c = &converter{target: to, given: given, checked: map[int]*hivetype.Values{},
 		others: make([]plugins.Vector, len(d.Fields)), all: make([]plugins.Vector, len(d.Fields))}
-	format := &typedfile.Format{TypedFormat: &parquetfile.Format, Options: d.fileOptions(), Zone: w.setup.Zone}
+	format := &typedfile.Format{TypedFormat: &parquetfile.Format, Options: d.fileOptions(1), Zone: w.setup.Zone}
 	if c.encoder, err = format.NewEncoder(plugins.Attempt{Columns: from, Target: to}); err != nil {
 		return nil, err
 	}

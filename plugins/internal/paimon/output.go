@@ -19,6 +19,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/parquetfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/internal/lake"
@@ -78,12 +79,12 @@ func (o *output) removeMarked(ctx context.Context, folders []string, isKept map[
 	return nil
 }
 
-func (l *layout) fileOptions() fileformat.TypedOptions {
+func (l *layout) fileOptions(shares int) fileformat.TypedOptions {
 	codec := strings.Replace(strings.ToLower(l.option("file.compression", "zstd")), "uncompressed", "none", 1)
 	if !slices.Contains([]string{"snappy", "gzip", "none"}, codec) {
 		codec = "zstd"
 	}
-	return fileformat.TypedOptions{Compress: codec, CompressesFast: l.is("file.compression.zstd-level", "1"),
+	return fileformat.TypedOptions{Compress: codec, CompressesFast: l.is("file.compression.zstd-level", "1"), Shares: shares,
 		Settings: map[string]any{"timestamps": "int64"}, Zone: time.UTC}
 }
 
@@ -93,6 +94,8 @@ type fileWriter struct {
 	*output
 	place place
 	level int
+	// shares is the number of such writers that share the memory of one.
+	shares int
 	// all reads such rows. stored is the struct of a file.
 	all    *source
 	stored *hivetype.Type
@@ -105,8 +108,8 @@ type fileWriter struct {
 	keys, values *bounds
 }
 
-func (o *output) newFileWriter(p place) (w *fileWriter, err error) {
-	w = &fileWriter{output: o, place: p}
+func (o *output) newFileWriter(p place, shares int) (w *fileWriter, err error) {
+	w = &fileWriter{output: o, place: p, shares: shares}
 	if w.all, err = newSource(o.table, o.layout, lake.UpTo(len(o.Fields)), o.hasKey()); err != nil {
 		return nil, err
 	}
@@ -161,7 +164,7 @@ func (w *fileWriter) begin(ctx context.Context) error {
 	if w.file, err = w.CreateFile(ctx, w.root+"/"+folder+"/"+w.meta.Name); err != nil {
 		return err
 	}
-	w.out, err = parquetfile.CreateRows(countedFile{w.file, &w.meta.Bytes}, w.stored, w.fileOptions())
+	w.out, err = parquetfile.CreateRows(countedFile{w.file, &w.meta.Bytes}, w.stored, w.fileOptions(w.shares))
 	return filesource.Classed(w.meta.Name, err)
 }
 
@@ -189,6 +192,7 @@ func (w *fileWriter) write(ctx context.Context, columns []plugins.Vector, rows i
 	if err := w.out.Write(slices.Concat(pick.At(columns, w.key.columns), system, fields), 0, rows); err != nil {
 		return filesource.Classed(w.meta.Name, err)
 	}
+	garbage.Limit()
 	if w.meta.Bytes+w.heldBytes() >= w.fileBytes {
 		return w.endFile()
 	}
@@ -272,7 +276,7 @@ func (w *fileWriter) flush(ctx context.Context) error {
 
 // writeFiles returns the files with the rows that fill adds.
 func (o *output) writeFiles(ctx context.Context, p place, level int, fill func(*fileWriter) error) ([]entry, error) {
-	w, err := o.newFileWriter(p)
+	w, err := o.newFileWriter(p, bucketsAtOnce)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
@@ -18,9 +17,11 @@ import (
 
 // The limits of the memory of a sorter.
 const (
-	sortBytes    = 16 << 20
+	sortBytes    = 12 << 20
 	mostOpen     = 4
 	mostHeldOpen = 24 << 20
+	// bucketShares makes the row groups of several open buckets so small that their files need not end early.
+	bucketShares = 6
 )
 
 // sorter divides rows among partitions and buckets, and writes them in the order of their keys. Rows that arrive in that
@@ -185,7 +186,7 @@ func (s *sorter) writeBucket(ctx context.Context, p place, rows []sortedRow) err
 	f := s.open[p]
 	if f == nil {
 		f = new(openFile)
-		if f.fileWriter, err = s.newFileWriter(p); err != nil {
+		if f.fileWriter, err = s.newFileWriter(p, pick.If(s.buckets > 1 || s.isDynamic(), bucketShares, 1)); err != nil {
 			return err
 		}
 		s.open[p] = f
@@ -211,7 +212,6 @@ func (s *sorter) writeBucket(ctx context.Context, p place, rows []sortedRow) err
 			return err
 		}
 	}
-	garbage.Limit()
 	if len(s.open) > mostOpen || len(s.open) > 1 && s.sum((*fileWriter).heldBytes) > mostHeldOpen {
 		return s.closeBucket(p)
 	}
