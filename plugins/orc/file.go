@@ -26,6 +26,8 @@ type ReaderOptions struct {
 	KeepLongDecimals bool
 	// ProlepticDefault reads files without a stored calendar as proleptic Gregorian, which Hive 3.1 writes.
 	ProlepticDefault bool
+	// ProlepticDates reads each date as proleptic Gregorian, whatever the file says. Paimon stores its dates so, but not its timestamps.
+	ProlepticDates bool
 }
 
 // File is an open file. Several goroutines may read it, each with its own [Rows].

@@ -62,7 +62,7 @@ func (r *Rows) newColumnReader(t *Type, name string) (*columnReader, error) {
 	case Short, Int, Long:
 		c.values = &integerReader{intReader: ints(streamData, true), kind: t.Kind}
 	case Date:
-		c.values = &integerReader{intReader: ints(streamData, true), kind: t.Kind, hybrid: r.file.hybrid}
+		c.values = &integerReader{intReader: ints(streamData, true), kind: t.Kind, hybrid: r.file.hybrid && !r.file.options.ProlepticDates}
 	case Float, Double:
 		c.values = &floatReader{streamReader: need(streamData), double: t.Kind == Double}
 	case String, Varchar, Char, Binary:

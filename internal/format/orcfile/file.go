@@ -38,7 +38,8 @@ func classed(err error) error {
 }
 
 func open(r io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.TypedFile, error) {
-	inner, err := orc.Open(r, size, orc.ReaderOptions{Zone: o.Zone, KeepLongDecimals: true, ProlepticDefault: o.Settings["prolepticDefault"] == true})
+	inner, err := orc.Open(r, size, orc.ReaderOptions{Zone: o.Zone, KeepLongDecimals: true, ProlepticDefault: o.Settings["prolepticDefault"] == true,
+		ProlepticDates: o.Settings["prolepticDates"] == true})
 	if err != nil {
 		return nil, classed(err)
 	}

@@ -27,6 +27,8 @@ type FileRequest struct {
 	Row            *hivetype.Type
 	Columns        []plugins.Column
 	TruncatesNanos bool
+	// HasProlepticDates says that the dates in a file of ORC ignore the calendar that its footer names.
+	HasProlepticDates bool
 	// Identify gives the fields of the file their ids, unless it has stored the right ones.
 	Identify func(stored *hivetype.Type) error
 	// Absent returns the one value of a field that the file lacks.
@@ -69,7 +71,7 @@ func (f Files) OpenRows(ctx context.Context, request FileRequest) (_ *FileReader
 	if err != nil {
 		return nil, err
 	}
-	settings := map[string]any{"prolepticDefault": true, "truncateNanos": r.TruncatesNanos}
+	settings := map[string]any{"prolepticDefault": true, "prolepticDates": r.HasProlepticDates, "truncateNanos": r.TruncatesNanos}
 	options := fileformat.TypedOptions{Zone: time.UTC, Settings: settings}
 	if r.typed, err = format.Open(r.file.(io.ReaderAt), size, options); err != nil {
 		return nil, err

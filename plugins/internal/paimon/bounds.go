@@ -28,11 +28,12 @@ func newBounds(t tuple) *bounds {
 	return &bounds{tuple: t, fields: make([]fieldBounds, len(t.types)), mostBytes: math.MaxInt}
 }
 
-// add looks at the first rows of some columns. Floats get no bounds, because engines disagree on NaN.
+// add looks at the first rows of some columns. Floats get no bounds, because engines disagree on NaN. Nor do bytes,
+// because the filters of Paimon take them as signed.
 func (b *bounds) add(columns []plugins.Vector, rows int) {
 	for i, at := range b.columns {
 		f, v := &b.fields[i], &columns[at]
-		if f.nulls += int64(v.Nulls); v.Nulls == rows || lake.IsFloat(v.Kind) {
+		if f.nulls += int64(v.Nulls); v.Nulls == rows || lake.IsFloat(v.Kind) || v.Kind == plugins.KindBytes {
 			continue
 		}
 		low, high := findEnds(v, rows)

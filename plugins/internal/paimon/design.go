@@ -185,8 +185,14 @@ func (w *writer) checkKey(d *design) error {
 	if seesMoves && schemachange.SameNames(slices.DeleteFunc(slices.Clone(have), isPartition), slices.DeleteFunc(slices.Clone(want), isPartition)) {
 		return nil
 	}
-	return fault.Fatal(plugins.ReasonSchema, remedy.Hint("if these columns of a row never change, add %s; or %s", remedy.Key.To(strings.Join(have, ",")), drop),
-		"the key of the rows is (%s), but %s has (%s), which includes its partition keys", strings.Join(want, ", "), w.subject(), strings.Join(have, ", "))
+	hint := remedy.Hint("if these columns of a row never change, add %s", remedy.Key.To(strings.Join(have, ",")))
+	if w.survey.Created == 0 {
+		return fault.Fatal(plugins.ReasonSchema, remedy.Hint("%s; or create the table without partitions", hint),
+			"the key of the rows is (%s), but %s would get (%s), because a key of Paimon includes the partition keys",
+			strings.Join(want, ", "), w.subject(), strings.Join(have, ", "))
+	}
+	return fault.Fatal(plugins.ReasonSchema, remedy.Hint("%s; or %s", hint, drop), "the key of the rows is (%s), but %s has (%s)%s",
+		strings.Join(want, ", "), w.subject(), strings.Join(have, ", "), pick.If(len(d.PartitionKeys) > 0, ", which includes its partition keys", ""))
 }
 
 // targetFor returns the written columns. Their lists take the arrays of the source.

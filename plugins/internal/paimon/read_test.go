@@ -71,3 +71,16 @@ func TestFilterSkipsPartitions(t *testing.T) {
 	copied.weft("copy", tb, "--where=v >= 'b'").Want(t, 0)
 	sameRows(t, "Java", copied.java("read"), []string{`{"id":2,"v":"b"}`, `{"id":3,"v":"c"}`})
 }
+
+// Java itself reads an old timestamp from ORC as another day than it has written. So its table of Avro has the expected rows.
+func TestOldDaysInEachFormat(t *testing.T) {
+	tableOf := func(format string) *table {
+		create := fmt.Sprintf(`create {"day":"DATE","at":"TIMESTAMP(3)"}, {"primary-key":"day","bucket":"1","file.format":%q}`, format)
+		return newTable(t, create, `write ["0001-01-01","0001-01-01T00:00"], ["1500-01-01","1500-01-01T12:00"], ["2026-03-01",null]`)
+	}
+	for _, format := range []string{"parquet", "orc", "avro"} {
+		copied := newTable(t)
+		copied.weft("copy", tableOf(format)).Want(t, 0)
+		copied.equals(tableOf("avro"))
+	}
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
@@ -153,8 +154,8 @@ func (s *source) storedFields(ctx context.Context, f dataFile) ([]field, error) 
 				"the column %q of %s was a %s when some files were written, and weft cannot cast that to %s",
 				want.Name, s.subject(), old.Fields[at].Type, want.Type)
 		case path.Ext(f.Path) == ".orc" && want.Type.has(plugins.KindTimestamp) && old.is("orc.timestamp-ltz.legacy.type", "true"):
-			return nil, fault.Fatal(plugins.ReasonSchema, `list the other columns in "column"`,
-				"%s has the option orc.timestamp-ltz.legacy.type=true, so the instants in %q depend on the zone of their writer", s.subject(), want.Name)
+			return nil, fault.Fatal(plugins.ReasonSchema, remedy.Hint("to read only the other columns, list them in %s", remedy.Reader("column", `["NAME"]`)),
+				"%s lacks the option orc.timestamp-ltz.legacy.type=false, so the instants in %q depend on the zone of their writer", s.subject(), want.Name)
 		}
 	}
 	return old.Fields, nil
@@ -167,7 +168,7 @@ func (s *source) open(ctx context.Context, f dataFile, from, to int64) (*lake.Fi
 		return nil, err
 	}
 	return s.OpenRows(ctx, lake.FileRequest{Path: f.Path, Format: strings.TrimPrefix(path.Ext(f.Path), "."), Rows: f.Rows, From: from, To: to,
-		Row: s.row, Columns: s.columns, TruncatesNanos: s.truncatesNanos,
+		Row: s.row, Columns: s.columns, TruncatesNanos: s.truncatesNanos, HasProlepticDates: true,
 		Identify: func(t *hivetype.Type) error {
 			identify(t, slices.Concat(stored, []field{sequenceField, kindField}))
 			return nil

@@ -205,6 +205,18 @@ func TestAnotherWriterLosesNoRow(t *testing.T) {
 	}
 }
 
+func TestFiltersOfJavaFindBytesWithAHighBit(t *testing.T) {
+	source := newTable(t, `create {"k":"BYTES","v":"BYTES"}, {"primary-key":"k","bucket":"1"}`, `write ["0197","7f"], ["022b","80"], ["ff01","01"]`)
+	source.isReadByWeft().java("filters")
+}
+
+func TestDryRunSeesAnotherNumberOfBuckets(t *testing.T) {
+	source, tb := pairs(t, fixed, `write [1,"a"]`), pairs(t, fixed, numbered(1, 9, "b"), `set "bucket", "5"`)
+	tb.weft("copy", source, "--upsert", "--dry-run").Want(t, 2, "written for 3 buckets")
+	tb.weft("copy", source, "--replace").Want(t, 0)
+	tb.equals(source)
+}
+
 func TestOptionsAreRefusedByName(t *testing.T) {
 	source := pairs(t, fixed, `write [1,"a"]`)
 	for _, option := range []string{"merge-engine=partial-update", "sequence.field=v", "changelog-producer=input", "bucket=-2", "rowkind.field=v"} {
@@ -213,7 +225,7 @@ func TestOptionsAreRefusedByName(t *testing.T) {
 		tb.weft("copy", source, "--upsert").Want(t, 2, option)
 	}
 	pairs(t, `"primary-key":"id","partition":"v"`).weft("copy", source, "--upsert").Want(t, 2, `lacks its partition key "v"`)
-	newTable(t).weft("copy", source, "--upsert", "--partition=v").Want(t, 2, "--key id,v")
+	newTable(t).weft("copy", source, "--upsert", "--partition=v").Want(t, 2, "--key id,v", "would get")
 }
 
 func TestMaintenanceKeepsTagsBranchesAndConsumers(t *testing.T) {

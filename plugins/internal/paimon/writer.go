@@ -151,7 +151,10 @@ func (w *writer) inspect(ctx context.Context, v *view) ([]plugins.Finding, error
 		return nil, err
 	}
 	w.survey.Base = v.basisOf(isInPart)
-	_, err = w.replacesRows(ctx, v)
+	replaces, err := w.replacesRows(ctx, v)
+	if err == nil && len(d.PartitionKeys) == 0 { // otherwise only the rows say which partitions are written
+		err = w.checkBuckets(v, &settlement{Added: v.live, Replaces: replaces})
+	}
 	return found, err
 }
 
