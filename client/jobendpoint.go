@@ -106,9 +106,14 @@ func (e Endpoint) withAbsolutePath() Endpoint {
 // nightlyNumbers are the dates in a path or a name.
 var nightlyNumbers = lazyregexp.New(`(19|20)\d\d([-_/]?\d\d){1,2}([-_/T:]?\d\d)*`)
 
+// hasRouteOf compares a stored job with another one of its name. weft 0.8.0 gave no route to a name such as to-hive.
+func hasRouteOf(stored, other *job.Spec) bool {
+	return stored.Route == other.Route || stored.Route == "" && stored.Name == "to-"+stored.Writer.Plugin
+}
+
 // routeOf returns job.Spec.Route. It stays the same from night to night.
 func routeOf(spec *job.Spec) string {
-	if spec.Writer.Plugin == "" || !strings.HasSuffix(spec.Name, "-to-"+spec.Writer.Plugin) {
+	if spec.Writer.Plugin == "" || !strings.HasSuffix("-"+spec.Name, "-to-"+spec.Writer.Plugin) {
 		return ""
 	}
 	source, target := (*Spec)(spec).Endpoints()

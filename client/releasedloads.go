@@ -33,7 +33,7 @@ func (n *newStart) releasedRunsOfTarget(ctx context.Context, at place) (others [
 		return nil, err
 	}
 	runs, err := runsInRoot(ctx, n.root, at, func(other *job.Spec) bool {
-		return other.Name == stored.Name && other.Route == stored.Route && !other.Start.HasLedger()
+		return other.Name == stored.Name && hasRouteOf(other, stored) && !other.Start.HasLedger()
 	})
 	for _, run := range runs {
 		otherReader, otherWriter, err := maskedSidesOf(ctx, n.root.Run(run.id), run.spec)

@@ -91,7 +91,7 @@ func (r *retirement) listRuns(ctx context.Context) error {
 
 // isOwn reports whether a job is the retired one. Commands without --name may have one name, but their routes differ.
 func (r *retirement) isOwn(spec *job.Spec) bool {
-	return spec.Name == r.report.Job && (r.o.Job == nil || spec.Route == r.o.Job.spec.Route)
+	return spec.Name == r.report.Job && (r.o.Job == nil || hasRouteOf(spec, r.o.Job.spec))
 }
 
 func (r *retirement) add(items ...Leftover) {

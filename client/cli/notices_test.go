@@ -100,3 +100,26 @@ func TestNoticesTellJobsWithOneDefaultNameApart(t *testing.T) {
 	s.weft("sync", "shop", "dwh", "--table", "orders", "--take-over").want(t, 0)
 	got("works again")
 }
+
+func TestNoticesTellPatternsOfFilesApart(t *testing.T) {
+	s := newShop(t)
+	url, got := newHook(t)
+	site := filepath.Join(s.home, ".weft", "site.json")
+	old, err := os.ReadFile(site)
+	if err != nil {
+		t.Fatal(err)
+	}
+	write(t, site, fmt.Sprintf(`{"notices": {"team": {"format": "webhook", "url": %q}}, %s`, url, old[1:]))
+	s.execInTarget("CREATE TABLE pay (id int)", "CREATE TABLE fee (id int)")
+	pay, fee := t.TempDir(), t.TempDir()
+	load := func(folder, table, id string) ran {
+		write(t, filepath.Join(folder, "a.csv"), "id\n"+id+"\n")
+		return s.weft("copy", filepath.Join(folder, "*.csv"), "dwh/"+table, "--replace")
+	}
+	load(pay, "pay", "99999999999").want(t, 3)
+	got(`"route":"from `)
+	load(fee, "fee", "1").want(t, 0)
+	got()
+	load(pay, "pay", "1").want(t, 0)
+	got("works again")
+}
