@@ -103,7 +103,11 @@ func (r *Run) altersFor(ctx context.Context, misfits []misfit) (statements []str
 		if at < 0 || alter == nil || len(statements) == mostAlters {
 			continue
 		}
-		values, isKnown := refusedValues(r.plan.Columns[at], r.plan.Target[at], m.code)
+		source := r.plan.Columns[at]
+		if r.Spec.FrontEnd() == remedy.Sqoop && source.Kind == plugins.KindString && m.code == plugins.RowPrecision {
+			continue // an export reads numbers and times as texts, so the statement would make a text of their column
+		}
+		values, isKnown := refusedValues(source, r.plan.Target[at], m.code)
 		if !isKnown {
 			continue
 		}

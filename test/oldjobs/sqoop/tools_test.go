@@ -172,6 +172,17 @@ func TestExportsThatSqoopAllows(t *testing.T) {
 	r.sameTables()
 }
 
+func TestExportOfADoubleWithMoreDigits(t *testing.T) {
+	r := newTrial(t, "CREATE TABLE weft (id int, v double(255,2))")
+	r.write("in/part", "1,1234.5600000000002\n")
+	const export = "export --table TOOL --export-dir DIR/in -m 1"
+	if out := r.weft(3, "--round", export); strings.Contains(out, "ALTER TABLE") {
+		t.Errorf("the hint changes the type of the column:\n%s", out)
+	}
+	r.weft(0, "SUCCEEDED", export+" --round")
+	dbrig.Same(t, "the values", []string{"1234.56"}, r.Rows("SELECT v FROM weft"))
+}
+
 func TestCall(t *testing.T) {
 	for _, r := range []*trial{newTrial(t), {dir: t.TempDir(), Database: dbrig.NewPostgres(t)}} {
 		for _, tool := range []string{"sqoop", "weft"} {
