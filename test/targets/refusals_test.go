@@ -63,6 +63,7 @@ var refusals = []refusal{
 	{rowOfAnotherDay, `.*`, 2, "E3006", "--where"},
 	{dayOfOtherSource, `.*`, 1, "E3031", "--take-over"},
 	{syncOfAllDays, `clickhouse/.*`, 2, "E3007", "would lose the values of `dt`"},
+	{syncOfAllDays, `paimon/.*`, 2, "E3007", `lack the partition key "dt"`},
 	{syncOfAllDays, `.*`, 1, "E3031", "loaded one by one"},
 	{droppedInboxDay, `.*`, 1, "E7011", "loadedFiles=reload"},
 	{secondCopy, `.*`, 1, "E3005", "is not empty"},

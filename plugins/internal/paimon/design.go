@@ -122,9 +122,12 @@ func (w *writer) designFor(base *schema, columns []plugins.Column) (d *design, e
 		case strings.HasPrefix(f.Name, keyPrefix) || slices.Contains(reservedNames, f.Name):
 			return nil, fault.Fatal(plugins.ReasonSchema, remedy.Hint("give it another name with %s", remedy.RenameColumn),
 				"Paimon reserves the name of the column %q", f.Name)
-		case !isWritten && (f.Type.notNull || f.Default != nil || slices.Contains(d.PartitionKeys, f.Name)):
+		case !isWritten && slices.Contains(d.PartitionKeys, f.Name):
+			return nil, fault.Fatal(plugins.ReasonSchema, remedy.Hint("name the partition that the run loads, as %s=VALUE; or add the column with %s", f.Name, remedy.Column),
+				"the rows lack the partition key %q of %s", f.Name, w.subject())
+		case !isWritten && (f.Type.notNull || f.Default != nil):
 			return nil, fault.Fatal(plugins.ReasonSchema, remedy.Hint("add it with %s", remedy.Column),
-				"the rows lack the required column %q of %s: it is NOT NULL, is a partition key, or has a default", f.Name, w.subject())
+				"the rows lack the required column %q of %s: it is NOT NULL, or has a default", f.Name, w.subject())
 		}
 	}
 	named := plugins.PartitionColumns(w.config.Partition)
