@@ -44,7 +44,8 @@ type TypedOptions struct {
 	Compress string
 	// CompressesFast prefers the lowest level of the codec.
 	CompressesFast bool
-	// Shares is the number of files that share the memory of one; 0 means 1. Parquet then has smaller pages and row groups.
+	// Shares is the number of files that share the memory of one; 0 means 1. Parquet then writes smaller pages and row groups,
+	// and reads less ahead.
 	Shares int
 	// Settings are the job's own settings of the format.
 	Settings map[string]any

@@ -27,6 +27,8 @@ type file struct {
 	branches []*branch
 	leaves   []*branch
 	columns  []plugins.Column
+	// shares divides the read-ahead.
+	shares int
 
 	group int
 	// left is the number of rows of the group that were not read.
@@ -57,7 +59,7 @@ func unsupported(copy, format string, args ...any) error {
 func encrypted(what string) error { return unsupported("without encryption", "%s is encrypted", what) }
 
 func open(r io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.TypedFile, error) {
-	f := &file{r: r, size: size}
+	f := &file{shares: max(o.Shares, 1), r: r, size: size}
 	footer, err := f.footer()
 	if err != nil {
 		return nil, err
@@ -263,7 +265,7 @@ func (f *file) Seek(columns []int, group int, row int64) error {
 	}
 	for i, r := range f.selected {
 		for _, c := range r.chunks {
-			c.aheadBytes = min(max(readBytes/leaves, minReadBytes), maxReadBytes)
+			c.aheadBytes = max(min(readBytes/leaves, maxReadBytes)/f.shares, minReadBytes)
 		}
 		if r.Nesting != hivetype.Primitive {
 			f.nested = append(f.nested, i)

@@ -29,6 +29,8 @@ type FileRequest struct {
 	TruncatesNanos bool
 	// HasProlepticDates says that the dates in a file of ORC ignore the calendar that its footer names.
 	HasProlepticDates bool
+	// Shares is the number of files that are read side by side; 0 means 1.
+	Shares int
 	// Identify gives the fields of the file their ids, unless it has stored the right ones.
 	Identify func(stored *hivetype.Type) error
 	// Absent returns the one value of a field that the file lacks.
@@ -72,7 +74,7 @@ func (f Files) OpenRows(ctx context.Context, request FileRequest) (_ *FileReader
 		return nil, err
 	}
 	settings := map[string]any{"prolepticDefault": true, "prolepticDates": r.HasProlepticDates, "truncateNanos": r.TruncatesNanos}
-	options := fileformat.TypedOptions{Zone: time.UTC, Settings: settings}
+	options := fileformat.TypedOptions{Zone: time.UTC, Settings: settings, Shares: r.Shares}
 	if r.typed, err = format.Open(r.file.(io.ReaderAt), size, options); err != nil {
 		return nil, err
 	}

@@ -46,12 +46,14 @@ type merger struct {
 	pending    []dataFile
 	cursors    []*cursor // a heap
 	last       []byte
-	chunkRows  int
+	// depth is the largest number of open files.
+	depth, chunkRows int
 }
 
 func (s *source) newMerger(files []dataFile) *merger {
-	return &merger{source: s, keyColumns: s.key.within(s.columnOf), pending: byFirstKey(files),
-		chunkRows: max(128, 2*plugins.DefaultBatchRows/max(2, depthOf(files)))}
+	depth := depthOf(files)
+	return &merger{source: s, keyColumns: s.key.within(s.columnOf), pending: byFirstKey(files), depth: depth,
+		chunkRows: max(128, 2*plugins.DefaultBatchRows/max(2, depth))}
 }
 
 // Len implements heap.Interface.
@@ -174,7 +176,7 @@ func (m *merger) openDue(ctx context.Context, from []byte) (err error) {
 				return err
 			}
 		}
-		if c.FileReader, err = m.open(ctx, c.file, 0, c.file.Rows); err != nil {
+		if c.FileReader, err = m.open(ctx, c.file, 0, c.file.Rows, m.depth); err != nil {
 			return err
 		}
 		if err := m.advance(ctx, c); err == nil {

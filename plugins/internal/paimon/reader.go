@@ -267,7 +267,7 @@ func (r *reader) readChunk(ctx context.Context, t task, b *plugins.Batch) (int64
 		if r.deleted, err = s.deletedRows(ctx, t.Files[0]); err != nil {
 			return 0, err
 		}
-		if r.in, err = s.open(ctx, t.Files[0], t.From, t.To); err != nil {
+		if r.in, err = s.open(ctx, t.Files[0], t.From, t.To, 1); err != nil {
 			return 0, err
 		}
 		r.deleted.AddRange(uint64(r.in.First), uint64(t.From))

@@ -161,14 +161,14 @@ func (s *source) storedFields(ctx context.Context, f dataFile) ([]field, error) 
 	return old.Fields, nil
 }
 
-// open returns a reader for the rows from from to to-1. It may begin earlier.
-func (s *source) open(ctx context.Context, f dataFile, from, to int64) (*lake.FileReader, error) {
+// open returns a reader for the rows from from to to-1. It may begin earlier. shares files are open at once.
+func (s *source) open(ctx context.Context, f dataFile, from, to int64, shares int) (*lake.FileReader, error) {
 	stored, err := s.storedFields(ctx, f)
 	if err != nil {
 		return nil, err
 	}
 	return s.OpenRows(ctx, lake.FileRequest{Path: f.Path, Format: strings.TrimPrefix(path.Ext(f.Path), "."), Rows: f.Rows, From: from, To: to,
-		Row: s.row, Columns: s.columns, TruncatesNanos: s.truncatesNanos, HasProlepticDates: true,
+		Row: s.row, Columns: s.columns, TruncatesNanos: s.truncatesNanos, HasProlepticDates: true, Shares: shares,
 		Identify: func(t *hivetype.Type) error {
 			identify(t, slices.Concat(stored, []field{sequenceField, kindField}))
 			return nil
@@ -229,7 +229,7 @@ func (s *source) deletedRows(ctx context.Context, f dataFile) (*roaring64.Bitmap
 
 // eachChunk visits all rows of a file without a deletion vector. It fails at a value that weft cannot hold.
 func (s *source) eachChunk(ctx context.Context, f dataFile, visit func(*plugins.Batch) error) error {
-	in, err := s.open(ctx, f, 0, f.Rows)
+	in, err := s.open(ctx, f, 0, f.Rows, 1)
 	if err != nil {
 		return err
 	}
