@@ -20,14 +20,15 @@ const (
 
 // limits has the most work of each path. go test -v prints the counts. Statements and round trips have much room, because a slow
 // machine adds some. One more statement for each row or transaction exceeds them, and so does one more allocation for each row of the table.
+// MySQL logs the rows of a file twice, because they wait in a staging table. A third time exceeds the limit.
 var limits = map[string]map[string]work{
 	"mysql": {
 		"export csv":     {statements: 500, roundTrips: 600, logKiB: 4_000, allocations: 150_000},
-		"import csv":     {statements: 700, roundTrips: 800, logKiB: 36_000, allocations: 150_000},
+		"import csv":     {statements: 700, roundTrips: 800, logKiB: 46_000, allocations: 150_000},
 		"export parquet": {statements: 500, roundTrips: 600, logKiB: 3_000, allocations: 140_000},
-		"import parquet": {statements: 700, roundTrips: 700, logKiB: 32_000, allocations: 140_000},
+		"import parquet": {statements: 700, roundTrips: 700, logKiB: 41_000, allocations: 140_000},
 		"export orc":     {statements: 500, roundTrips: 600, logKiB: 3_000, allocations: 140_000},
-		"import orc":     {statements: 700, roundTrips: 700, logKiB: 32_000, allocations: 140_000},
+		"import orc":     {statements: 700, roundTrips: 700, logKiB: 41_000, allocations: 140_000},
 		"copy":           {statements: 1200, roundTrips: 1400, logKiB: 30_000, allocations: 160_000},
 		"replace":        {statements: 1300, roundTrips: 1500, logKiB: 30_000, allocations: 160_000},
 		"upsert":         {statements: 1600, roundTrips: 1700, logKiB: 4_000, allocations: 170_000},
@@ -41,9 +42,9 @@ var limits = map[string]map[string]work{
 		"cut-over":         {statements: 1_300, roundTrips: 1_400, logKiB: 6_000, allocations: 1_800_000},
 
 		"parquet to S3":    {statements: 500, roundTrips: 600, logKiB: 3_000, allocations: 250_000, requests: 200},
-		"parquet from S3":  {statements: 700, roundTrips: 700, logKiB: 32_000, allocations: 200_000, requests: 100},
+		"parquet from S3":  {statements: 700, roundTrips: 700, logKiB: 41_000, allocations: 200_000, requests: 100},
 		"orc to S3":        {statements: 500, roundTrips: 600, logKiB: 3_000, allocations: 250_000, requests: 200},
-		"orc from S3":      {statements: 700, roundTrips: 700, logKiB: 32_000, allocations: 200_000, requests: 100},
+		"orc from S3":      {statements: 700, roundTrips: 700, logKiB: 41_000, allocations: 200_000, requests: 100},
 		"to Hive":          {statements: 500, roundTrips: 600, logKiB: 3_000, allocations: 150_000, requests: 50},
 		"from Hive":        {statements: 700, roundTrips: 700, logKiB: 32_000, allocations: 150_000, requests: 30},
 		"tables to Hive":   {statements: 1200, roundTrips: 1600, logKiB: 3_000, allocations: 900_000, requests: 800},
