@@ -60,14 +60,14 @@ func recordIn(t *metastore.Table, key string) string {
 	if rows, err := strconv.ParseInt(t.Parameters[key], 10, 64); err == nil {
 		return recordOfRelease040(rows)
 	}
-	return string(readLongProperty(t.Parameters, key))
+	return string(metastore.ReadLongProperty(t.Parameters, key))
 }
 
 func recordOfRelease040(rows int64) string { return fmt.Sprintf(`{"rows":%d}`, rows) }
 
 // recordStatement stores a record.
 func (w *writer) recordStatement(text string) string {
-	return w.propertyStatement(longProperty(w.planned.syncProperty(), []byte(text)))
+	return w.propertyStatement(metastore.LongProperty(w.planned.syncProperty(), []byte(text)))
 }
 
 // beginSyncOp refuses a partition that cannot be dropped.
@@ -122,7 +122,7 @@ func (w *writer) beginSync(ctx context.Context, op plugins.Op) error {
 	}
 	statements := slices.Insert(drops, 0, w.recordStatement(record))
 	if name := w.planned.versionName(); len(what.Loaded) == 0 && name != "" {
-		statements = append(statements, w.propertyStatement(longProperty(w.emptyVersionProperty(), []byte(name))))
+		statements = append(statements, w.propertyStatement(metastore.LongProperty(w.emptyVersionProperty(), []byte(name))))
 	}
 	err = w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error { return execAll(ctx, s, statements...) })
 	if err != nil {

@@ -97,7 +97,7 @@ func (d *definition) madeProperties() map[string]string {
 	if d.Made == nil {
 		return nil
 	}
-	values := longProperty(madeProperty, d.Made)
+	values := metastore.LongProperty(madeProperty, d.Made)
 	values[createdProperty] = "true"
 	return values
 }
@@ -128,7 +128,7 @@ func (w *writer) prepareTable(ctx context.Context) (err error) {
 
 // alter is alterTable for the table as it is now.
 func (w *writer) alter(ctx context.Context) error {
-	if d := w.planned; d.Before == nil && d.Made == nil {
+	if d := w.planned; d.Before == nil && d.Made == nil && !d.IsCut {
 		return nil
 	}
 	return w.withTable(ctx, func(client *metastore.Client, t *metastore.Table) error { return w.alterTable(ctx, client, t) })

@@ -3,13 +3,10 @@ package hive
 import (
 	"bytes"
 	"compress/zlib"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"hash/crc32"
 	"io"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
@@ -61,7 +58,7 @@ func (m made) encode() ([]byte, error) {
 // madeOf returns zero for a table of weft 0.4.0, and for a damaged property.
 func madeOf(t *metastore.Table) (m made) {
 	const limitBytes = 16 << 20
-	z, err := zlib.NewReader(bytes.NewReader(readLongProperty(t.Parameters, madeProperty)))
+	z, err := zlib.NewReader(bytes.NewReader(metastore.ReadLongProperty(t.Parameters, madeProperty)))
 	if err != nil || json.NewDecoder(io.LimitReader(z, limitBytes)).Decode(&m) != nil {
 		return made{}
 	}
@@ -75,38 +72,4 @@ func designOf(columns []metastore.Column) *schemachange.Table {
 		design.Columns = append(design.Columns, schemachange.Column{Name: c.Name, Type: c.Type})
 	}
 	return design
-}
-
-// propertyLength is the longest value that every metastore takes. A longer one ends with continuedMark, and goes on in
-// the properties key.1, key.2 and so on.
-const (
-	propertyLength = 4000
-	continuedMark  = "-"
-)
-
-// longProperty returns the properties that store data. Base64 passes the variables of Hive and the Latin-1 of a
-// metastore unchanged.
-func longProperty(key string, data []byte) map[string]string {
-	const room = propertyLength - len(continuedMark)
-	pieces := map[string]string{}
-	name, rest := key, base64.StdEncoding.EncodeToString(data)
-	for len(rest) > room {
-		pieces[name] = rest[:room] + continuedMark
-		name, rest = fmt.Sprint(key, ".", len(pieces)), rest[room:]
-	}
-	pieces[name] = rest
-	return pieces
-}
-
-// readLongProperty returns nothing for a missing or damaged value.
-func readLongProperty(parameters map[string]string, key string) []byte {
-	value := parameters[key]
-	for i := 1; strings.HasSuffix(value, continuedMark); i++ {
-		value = strings.TrimSuffix(value, continuedMark) + parameters[fmt.Sprint(key, ".", i)]
-	}
-	data, err := base64.StdEncoding.DecodeString(value)
-	if err != nil {
-		return nil
-	}
-	return data
 }

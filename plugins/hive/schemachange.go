@@ -320,7 +320,7 @@ func (f *follower) placeOf(c metastore.Column) int {
 func (f *follower) noteMade(design *schemachange.Table) error {
 	f.d.made.Table = design
 	data, err := f.d.made.encode()
-	if !bytes.Equal(data, readLongProperty(f.table.Parameters, madeProperty)) || f.driver.Rebuild {
+	if !bytes.Equal(data, metastore.ReadLongProperty(f.table.Parameters, madeProperty)) || f.driver.Rebuild {
 		f.d.Made = data
 	}
 	return err

@@ -70,7 +70,7 @@ func (w *writer) swapRecordOf(ctx context.Context, version *definition, change p
 	if err != nil {
 		return err
 	}
-	statement := w.propertyStatement(longProperty(version.syncProperty(), []byte(change.New)))
+	statement := w.propertyStatement(metastore.LongProperty(version.syncProperty(), []byte(change.New)))
 	return w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error { return execAll(ctx, s, statement) })
 }
 
@@ -95,7 +95,7 @@ func (w *writer) versionsWithoutPartitions(ctx context.Context, t *metastore.Tab
 	case !w.planned.isDynamic():
 		return nil, nil
 	case w.planned.IsStaged:
-		return []string{string(readLongProperty(t.Parameters, w.emptyVersionProperty()))}, nil
+		return []string{string(metastore.ReadLongProperty(t.Parameters, w.emptyVersionProperty()))}, nil
 	}
 	return w.versionNames(ctx)
 }

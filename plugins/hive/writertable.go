@@ -72,6 +72,8 @@ type definition struct {
 	Changes plugins.SchemaChanges `json:"changes,omitzero"`
 	// IsHalfRewritten says that an earlier run has not replaced all files that it has converted.
 	IsHalfRewritten bool `json:"halfRewritten,omitempty"`
+	// IsCut says that an earlier run has left the table without its last columns; see metastore.Table.
+	IsCut bool `json:"cut,omitempty"`
 	// Converted is the table's convertedProperty before the run.
 	Converted string `json:"converted,omitempty"`
 	// Redeclares says that Declared differs from what weft has declared before.
@@ -127,6 +129,7 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 		} else if err == nil {
 			d.isHive4 = t.IsOfHive4()
 			d.IsHalfRewritten = t.Parameters[rewritingProperty] != "" && canRewrite(t)
+			d.IsCut = t.IsCut
 			d.IsImmutable = properties(t.Parameters).isTrue("immutable")
 			d.Converted = t.Parameters[convertedProperty]
 			d.HasSourceKeys = properties(t.Parameters).isTrue(sourceKeysProperty) && len(w.config.Partition) == 0 && !t.Transactional()

@@ -30,6 +30,9 @@ type Table struct {
 	Parameters    map[string]string
 	// Query is the SELECT of a view.
 	Query string
+	// IsCut says that AlterColumns has stopped between its two steps, so that Hive lacks the last columns. Storage has all
+	// of them, and AlterTable brings them back.
+	IsCut bool
 
 	raw thrift.Struct
 }
@@ -57,9 +60,11 @@ func (t *Table) Transactional() bool { return strings.EqualFold(t.Parameters["tr
 func (t *Table) IsOfHive4() bool { return t.raw.Has(tableID) }
 
 func tableOf(s thrift.Struct) *Table {
-	return &Table{Database: s.String(tableDatabase), Name: s.String(tableName), Owner: s.String(tableOwner), Kind: s.String(tableKind),
+	t := &Table{Database: s.String(tableDatabase), Name: s.String(tableName), Owner: s.String(tableOwner), Kind: s.String(tableKind),
 		Storage: storageOf(s.Struct(tableStorage)), PartitionKeys: columnsOf(s.Structs(tableKeys)),
 		Parameters: s.StringMap(tableParameters), Query: s.String(tableQuery), raw: s}
+	t.restoreColumns()
+	return t
 }
 
 func (t *Table) encode() thrift.Struct {
@@ -166,33 +171,5 @@ func (c *Client) DropTable(ctx context.Context, t *Table, partitions int, withFi
 	if errors.Is(err, ErrNotFound) {
 		return nil
 	}
-	return err
-}
-
-// TypeCheck is the setting by which a metastore refuses types as which it could not read old files. Each client may
-// change it for its own connection.
-const TypeCheck = "hive.metastore.disallow.incompatible.col.type.changes"
-
-// AlterColumns is AlterTable, and gives every partition the table's columns in the same transaction. It takes any
-// types, so the caller must see to it that the files fit them.
-func (c *Client) AlterColumns(ctx context.Context, t *Table) error {
-	defer c.Close() // that ends the setting
-	// Hive 3 has added the second name. The declared exception only says that the server lacks one.
-	for _, key := range []string{TypeCheck, strings.TrimPrefix(TypeCheck, "hive.")} {
-		r, err := c.call(ctx, "set "+key, method{name: "setMetaConf"}, thrift.Struct{{ID: 1, Value: key}, {ID: 2, Value: "false"}})
-		if err != nil && !r.Has(1) && !isRefusal(err) {
-			return err
-		}
-	}
-	if len(t.PartitionKeys) == 0 {
-		return c.AlterTable(ctx, t)
-	}
-	names, err := c.PartitionNames(ctx, t)
-	if err != nil {
-		return err
-	}
-	m := method{"alter_table_with_cascade", []string{invalidOperation, metaException}}
-	_, err = c.callWithin(ctx, c.timeFor(len(names)), "alter table "+t.String()+" and its partitions", m,
-		thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: t.encode()}, {ID: 4, Value: true}})
 	return err
 }

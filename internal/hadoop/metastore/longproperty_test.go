@@ -1,4 +1,4 @@
-package hive
+package metastore
 
 import (
 	"bytes"
@@ -11,8 +11,8 @@ func TestLongProperties(t *testing.T) {
 	stored := map[string]string{}
 	for _, size := range []int{20_000, 11_997, 3000, 2997, 1} {
 		data := bytes.Repeat([]byte{byte(size)}, size)
-		maps.Copy(stored, longProperty("key", data))
-		if got := readLongProperty(stored, "key"); !bytes.Equal(got, data) {
+		maps.Copy(stored, LongProperty("key", data))
+		if got := ReadLongProperty(stored, "key"); !bytes.Equal(got, data) {
 			t.Errorf("%d bytes come back as %d others", size, len(got))
 		}
 		for key, value := range stored {
