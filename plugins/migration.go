@@ -27,6 +27,9 @@ type SchemaChanges struct {
 	// OldNames has the added columns that seem to be renamed ones, each with the old names that it may have had. Only
 	// the planner reads it.
 	OldNames map[string][]string `json:"-"`
+	// KeepsOldNames says that the old rows of the target lose the values of a column if that is renamed there. Only the
+	// planner reads it.
+	KeepsOldNames bool `json:"-"`
 	// IsRebuilt says that the run builds the table anew.
 	IsRebuilt bool `json:"rebuilt,omitempty"`
 	// StaleColumns stay, although the source has lost them.

@@ -62,6 +62,10 @@ func reviewRenames(ctx context.Context, o Options, plan *job.Plan, suspects rena
 func renameError(o Options, s withSplits, newColumns []string, suspects renames.Suspects) error {
 	var texts []string
 	var oldNames, newNames, hints []plugins.Advice
+	inTarget, inTargetToo := " Or rename the column in the target.", "rename the column in the target too, or "
+	if s.Plan.SchemaChanges.KeepsOldNames {
+		inTarget, inTargetToo = " The old files have that name, so the target must keep it.", ""
+	}
 	for _, added := range slices.Sorted(maps.Keys(suspects)) {
 		candidates, name := suspects[added], s.nameInSource(added)
 		own := indexOfName(candidates, name)
@@ -73,15 +77,15 @@ func renameError(o Options, s withSplits, newColumns []string, suspects renames.
 		}
 		texts = append(texts, text)
 		if own >= 0 {
-			hints = append(hints, remedy.Hint("for %s, rename the column in the target too, or do not rename it in the job", old))
+			hints = append(hints, remedy.Hint("for %s, %sdo not rename it in the job", old, inTargetToo))
 			continue
 		}
 		oldNames = append(oldNames, remedy.Hint("%s", renaming(o.Spec, name, old)))
 		newNames = append(newNames, remedy.Hint("%s", renaming(o.Spec, name, name)))
 	}
 	if oldNames != nil {
-		hints = append(hints, remedy.Hint("to go on with the old name, add %s. Or rename the column in the target. If it is another column, run once with %s",
-			remedy.Join(" ", oldNames...), remedy.Join(" ", newNames...)))
+		hints = append(hints, remedy.Hint("to go on with the old name, add %s.%s If it is another column, run once with %s",
+			remedy.Join(" ", oldNames...), inTarget, remedy.Join(" ", newNames...)))
 	}
 	refusal := fault.Fatal(plugins.ReasonSchema, remedy.Join("; ", hints...),
 		"%s, so the old rows of the target would have NULL under the new name", strings.Join(texts, ", and "))

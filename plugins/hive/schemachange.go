@@ -273,6 +273,7 @@ func (f *follower) takeSteps(ctx context.Context, plan schemachange.Plan) error 
 	d, t := f.d, f.table
 	d.Columns, d.Keys = slices.Clone(t.Storage.Columns), t.PartitionKeys
 	d.Changes = plan.Changes()
+	d.Changes.KeepsOldNames = hasNamesInFiles(t)
 	for _, step := range plan.Steps {
 		switch at := indexOf(d.Columns, step.Old.Name); step.Kind {
 		case schemachange.Add:

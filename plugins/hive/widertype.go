@@ -70,6 +70,11 @@ func fitsDouble(c plugins.Column) bool {
 
 func fileTypeOf(t *metastore.Table) string { return fileTypes[simpleName(t.Storage.InputFormat)] }
 
+// hasNamesInFiles reports whether Hive or Spark may find the columns of a table's files by their names.
+func hasNamesInFiles(t *metastore.Table) bool {
+	return fileTypeOf(t) != text || simpleName(t.Storage.Serializer) == "JsonSerDe"
+}
+
 func isBucketColumn(t *metastore.Table, name string) bool {
 	return slices.Contains(t.Storage.BucketColumns(), name)
 }
