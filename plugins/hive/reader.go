@@ -236,6 +236,13 @@ func (r *reader) choose(ctx context.Context, client *metastore.Client, stored *m
 			if err != nil {
 				return err
 			}
+			if own.Format.FileType == parquet {
+				release, err := client.Release(ctx)
+				if err != nil {
+					return err
+				}
+				own.Reading.IsJulian = release < 3
+			}
 			l.partitions = append(l.partitions, &listedPartition{name: name, location: location, layout: intern(&l.layouts, own)})
 		}
 	}

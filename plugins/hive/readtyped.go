@@ -47,7 +47,7 @@ func (r *reader) typedDecoder(l layout, columns []plugins.Column, rules *hivetyp
 			integers = append(integers, c.Name)
 		}
 	}
-	source := &typedfile.Source{TypedFormat: &renaming, Options: fileformat.TypedOptions{Zone: r.setup.Zone}, Zone: r.setup.Zone, MissingIsNull: true}
+	source := &typedfile.Source{TypedFormat: &renaming, Options: fileformat.TypedOptions{Zone: r.setup.Zone, IsJulian: l.Reading.IsJulian}, Zone: r.setup.Zone, MissingIsNull: true}
 	source.Options.Settings = map[string]any{"truncateNanos": r.config.TruncateNanos, "prolepticDefault": l.Format.IsProleptic,
 		"integers": integers, avrofile.TableSchema: l.Reading.AvroSchema}
 	return source.NewDecoder(fields), nil

@@ -141,8 +141,9 @@ func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 	if err := w.valid(c); err != nil {
 		return nil, err
 	}
-	if formats, _ := hivetype.ParseTimeFormats(d.TimeFormats); formats != nil { // refuseWriting has checked them
-		c.Times = &hivetype.TimeScreen{Formats: formats, Keys: namesOf(d.Keys)}
+	c.IsJulian = d.HasOldCalendar && !(f.FileType == parquet && strings.EqualFold(fmt.Sprint(job.Parquet["julian"]), "false"))
+	if formats, _ := hivetype.ParseTimeFormats(d.TimeFormats); formats != nil || c.IsJulian { // refuseWriting has checked them
+		c.Times = &hivetype.TimeScreen{Formats: formats, IsJulian: c.IsJulian, Keys: namesOf(d.Keys)}
 	} else if d.IsCopiedToORC {
 		c.Times = &hivetype.TimeScreen{IsCopiedToORC: true, Keys: namesOf(d.Keys)}
 	}

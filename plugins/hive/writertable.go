@@ -52,6 +52,8 @@ type definition struct {
 	TimeFormats string `json:"timeFormats,omitempty"`
 	// IsHive1 says that Hive ignores serialization.escape.crlf, so that no value in a text table may have a line end.
 	IsHive1 bool `json:"hive1,omitempty"`
+	// HasOldCalendar says that Hive knows only the Julian calendar before 1582-10-15, as Hive 1 and 2 do.
+	HasOldCalendar bool `json:"oldCalendar,omitempty"`
 	// IsStaged says that the table is transactional. Format is then that of the staging table, and Location
 	// is the folder in which the run makes its staging folder.
 	IsStaged bool `json:"staged,omitempty"`
@@ -122,7 +124,7 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 		if release, err = client.Release(ctx); err != nil {
 			return err
 		}
-		d.IsHive1 = release < 2
+		d.IsHive1, d.HasOldCalendar = release < 2, release < 3
 		t, err = w.tableForPlan(ctx, client)
 		if d.IsNew = errors.Is(err, metastore.ErrNotFound) && w.config.Create != createNever; d.IsNew {
 			err = cmp.Or(w.refuseCreating(), w.placeNew(ctx, client, d))

@@ -2,6 +2,7 @@ package orc
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -28,6 +29,43 @@ func gregorianDay(day int64) int64 {
 		year++
 	}
 	return time.Date(int(year), time.Month(month), int(dayOfMonth), 0, 0, 0, 0, time.UTC).Unix() / secondsPerDay
+}
+
+// julianDay is the opposite of gregorianDay.
+func julianDay(day int64) int64 {
+	y, m, d := time.Unix(day*secondsPerDay, 0).UTC().Date()
+	year, month := int64(y)+4800, int64(m)-3
+	if month < 0 {
+		year, month = year-1, month+12
+	}
+	return year*365 + floorDiv(year, 4) + (153*month+2)/5 + int64(d) - 1 - 2_472_670
+}
+
+// inJulian returns a vector with its early dates and times in the Julian calendar. It copies what it changes.
+func inJulian(v Vector, t *Type) Vector {
+	perDay := int64(1)
+	switch t.Kind {
+	case Date:
+	case Timestamp, TimestampInstant:
+		perDay = secondsPerDay * microsPerSecond
+	default:
+		v.Children = slices.Clone(v.Children)
+		for i := range min(len(t.Children), len(v.Children)) {
+			v.Children[i] = inJulian(v.Children[i], t.Children[i])
+		}
+		return v
+	}
+	isEarly := func(x int64) bool { return x < firstGregorianDay*perDay }
+	if !slices.ContainsFunc(v.Ints, isEarly) {
+		return v
+	}
+	v.Ints = slices.Clone(v.Ints)
+	for i, x := range v.Ints {
+		if day := floorDiv(x, perDay); isEarly(x) {
+			v.Ints[i] += (julianDay(day) - day) * perDay
+		}
+	}
+	return v
 }
 
 // shortZones are Java zone names that the time zone database lacks or defines differently.

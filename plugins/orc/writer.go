@@ -35,6 +35,9 @@ type WriterOptions struct {
 	// Zone is the time zone of the writer. Readers show timestamps as they were written, whatever the
 	// zone is. The default is UTC.
 	Zone *time.Location
+	// Julian stores dates and times before 1582-10-15 in the Julian calendar, which is the only one that Hive 1 and 2
+	// know. That has no days from 1582-10-05 to 1582-10-14, so readers show them 10 days later.
+	Julian bool
 	// Metadata is stored in the footer.
 	Metadata map[string][]byte
 
@@ -142,6 +145,9 @@ func (w *Writer) Write(columns []Vector, from, to int) error {
 		}
 	}
 	rows := &Vector{Len: to, Children: columns}
+	if w.options.Julian {
+		*rows = inJulian(*rows, w.typ)
+	}
 	if hasGap(rows, w.typ, TimestampInstant, from, to, time.UTC) {
 		return fmt.Errorf("write ORC: the format cannot hold timestamps with local time zone in the last second before 1970-01-01T00:00:00Z")
 	}
@@ -317,6 +323,9 @@ func (w *Writer) end() error {
 	script.metadata, script.metadataSum.sum = w.offset-content, w.sum
 	f := footer{content: content, stripes: w.stripes, metadata: w.options.Metadata, rows: w.rows,
 		stride: int64(max(0, w.options.RowIndexStride)), writer: writerCode, calendar: calendarProleptic, software: "weft"}
+	if w.options.Julian {
+		f.calendar = calendarHybrid
+	}
 	w.root.each(func(c *columnWriter) {
 		f.types = append(f.types, c.typ)
 		f.statistics = append(f.statistics, c.file.append(nil))

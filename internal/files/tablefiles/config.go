@@ -156,6 +156,8 @@ type WriterConfig struct {
 	Naming Naming `json:"-"`
 	// HasDefaultTimes is set by a plugin that fills in parquet.timestamps where the job has none.
 	HasDefaultTimes bool `json:"-"`
+	// IsJulian is fileformat.TypedOptions.IsJulian.
+	IsJulian bool `json:"-"`
 
 	given   string // Path as the job has it, where Validate changes it
 	dialect plugins.Dialect

@@ -21,7 +21,7 @@ type RowSettings struct {
 	MapKeyDelimiter     string `json:"mapKeyDelimiter" when:"fileType!=orc,parquet,avro rowFormat!=json,opencsv,enclosed,optionally-enclosed collectionDelimiter!=" when.writer:"fileType!=orc,parquet,avro,xlsx rowFormat!=json,opencsv,enclosed,optionally-enclosed collectionDelimiter!=" level:"advanced" default:"\\003" doc:"The character between a key of a map and its value."`
 	// OnlyFinite is set by writers whose JSON rows cannot have NaN or infinity.
 	OnlyFinite bool `json:"-"`
-	// Times is set by writers whose table has the property timestamp.formats.
+	// Times is set by writers whose Hive would change some times.
 	Times *hivetype.TimeScreen `json:"-"`
 }
 

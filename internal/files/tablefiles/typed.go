@@ -13,7 +13,9 @@ import (
 // typed returns the format of the files that the job writes, which is not text.
 func (w *Writer) typed() *typedfile.Format {
 	c := w.config
-	return &typedfile.Format{TypedFormat: c.typed, Options: c.Options(c.typed, c.Compress, w.setup.Zone), Zone: w.setup.Zone,
+	options := c.Options(c.typed, c.Compress, w.setup.Zone)
+	options.IsJulian = c.IsJulian
+	return &typedfile.Format{TypedFormat: c.typed, Options: options, Zone: w.setup.Zone,
 		All: c.all(), InFolders: c.inFolders(w.setup.Columns), BlankIsNull: w.setup.Dialect == plugins.DialectFlinkX, Times: c.Times, Watch: w.farTimeWatcher()}
 }
 

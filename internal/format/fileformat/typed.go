@@ -51,6 +51,8 @@ type TypedOptions struct {
 	Settings map[string]any
 	// Zone is the job's time zone.
 	Zone *time.Location
+	// IsJulian says that the files belong to Hive 1 or 2, which count the days before 1582-10-15 in the Julian calendar.
+	IsJulian bool
 }
 
 // TypedWriter writes one file.

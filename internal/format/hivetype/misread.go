@@ -31,6 +31,8 @@ type TimeScreen struct {
 	// IsCopiedToORC says that Hive copies the rows into ORC files. Its writer moves a time in the last second of 1969
 	// into 1970, if the fraction is at least a millisecond.
 	IsCopiedToORC bool
+	// IsJulian says that Hive has the Julian calendar up to 1582-10-04, and so lacks the ten days that follow.
+	IsJulian bool
 	// Keys are the partition columns, which are not in the files.
 	Keys []string
 }
@@ -38,10 +40,16 @@ type TimeScreen struct {
 // Check looks at the times at any depth. The columns of b are those of the target.
 func (s *TimeScreen) Check(target []plugins.Column, b *plugins.Batch, refused *plugins.Refusals) {
 	for i, c := range target {
-		if c.Kind != plugins.KindDatetime && !strings.Contains(c.Nested, "timestamp") || slices.Contains(s.Keys, c.Name) {
+		v, hasTimes := &b.Columns[i], c.Kind == plugins.KindDatetime || strings.Contains(c.Nested, "timestamp")
+		if s.IsJulian && (hasTimes || c.Kind == plugins.KindDate || strings.Contains(c.Nested, "date")) {
+			for row := range RowsWithLeaf(c, v, isSkippedDay) {
+				refused.Add(plugins.RowError{Index: row, Column: c.Name, Code: plugins.RowOverflow,
+					Cause: fmt.Sprintf("Hive 1 and 2 would change %.100q: they have no days from 1582-10-05 to 1582-10-14", plugins.AppendText(nil, v, row, c.Scale))})
+			}
+		}
+		if !hasTimes || s.Formats == nil && !s.IsCopiedToORC || slices.Contains(s.Keys, c.Name) {
 			continue
 		}
-		v := &b.Columns[i]
 		values, err := ValuesOf(c)
 		for row := 0; row < b.Rows && err == nil; row++ {
 			isBad := s.misreadsAt(v, row, c.Scale)
@@ -54,6 +62,20 @@ func (s *TimeScreen) Check(target []plugins.Column, b *plugins.Batch, refused *p
 			}
 		}
 	}
+}
+
+// isSkippedDay reports whether a date or a time lies between the Julian and the Gregorian calendar.
+func isSkippedDay(v *plugins.Vector, i int) bool {
+	const skippedDays = 10
+	switch {
+	case v.Kind != plugins.KindDate && v.Kind != plugins.KindDatetime || v.IsNull(i):
+		return false
+	case v.Text:
+		return string(v.Bytes(i)) >= "1582-10-05" && string(v.Bytes(i)) < "1582-10-15"
+	case v.Kind == plugins.KindDate:
+		return v.Ints[i] < FirstGregorianDay && v.Ints[i] >= FirstGregorianDay-skippedDays
+	}
+	return v.Ints[i] < FirstGregorianDay*microsPerDay && v.Ints[i] >= (FirstGregorianDay-skippedDays)*microsPerDay
 }
 
 func (s *TimeScreen) cause(value []byte) string {

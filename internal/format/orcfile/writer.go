@@ -38,7 +38,7 @@ func create(file io.Writer, columns []plugins.Column, o fileformat.TypedOptions)
 	}
 	w := &writer{vectors: make([]orc.Vector, len(columns))}
 	rows := &orc.Type{Kind: orc.Struct}
-	settings := orc.WriterOptions{Compression: options.compression, StripeBytes: stripeBytes}
+	settings := orc.WriterOptions{Compression: options.compression, StripeBytes: stripeBytes, Julian: o.IsJulian}
 	rows.Names = namesInFile(columns)
 	number := 1
 	for _, c := range columns {

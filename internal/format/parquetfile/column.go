@@ -33,6 +33,8 @@ type column struct {
 	size int
 	// stamper converts the values of INT96, if it has a zone.
 	stamper hivetype.Stamper
+	// isJulian says that early values are stored in the Julian calendar, without the stamper.
+	isJulian bool
 	// isInMillis says that the values are times without a fraction of a millisecond, and are stored in that unit.
 	isInMillis bool
 
@@ -80,11 +82,12 @@ func (w *writer) newColumn(e format.SchemaElement, c plugins.Column, l levels, p
 	case format.Boolean:
 		result.size = 1
 	case format.Int32, format.Float:
-		result.size = 4
+		result.size, result.isJulian = 4, w.options.isJulian && c.Kind == plugins.KindDate
 	case format.Int64, format.Double:
 		result.size = 8
 	case format.Int96:
 		result.size, result.stamper.Clock = 12, w.options.clock
+		result.isJulian = w.options.isJulian
 	case format.FixedLenByteArray:
 		result.size = int(e.TypeLength.V)
 	}
@@ -132,6 +135,9 @@ func (c *column) append(v *plugins.Vector, from, to int) {
 		}
 	case format.Int32:
 		for _, x := range v.Ints[from:to] {
+			if c.isJulian {
+				x = inJulian(x*microsPerDay) / microsPerDay
+			}
 			dst = binary.LittleEndian.AppendUint32(dst, uint32(x))
 		}
 	case format.Int64:
@@ -142,6 +148,8 @@ func (c *column) append(v *plugins.Vector, from, to int) {
 		for _, x := range v.Ints[from:to] {
 			if c.stamper.Zone != nil {
 				x, _ = c.stamper.Stamp(x) // refuse has looked at it
+			} else if c.isJulian {
+				x = inJulian(x)
 			}
 			dst = appendInt96(dst, x)
 		}

@@ -2,6 +2,7 @@ package parquetfile
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -30,13 +31,13 @@ func isOwn(meta *format.FileMetaData) bool {
 	return strings.TrimPrefix(meta.CreatedBy, convertingPrefix) == createdBy
 }
 
-// sign notes in a footer that weft wrote the file, and which clock its INT96 has. Dates are never Julian.
-func sign(meta *fileMeta, int96 hivetype.Clock) {
+// sign notes in a footer that weft wrote the file, which clock its INT96 has, and which calendar its dates.
+func sign(meta *fileMeta, int96 hivetype.Clock, hasJulianDates bool) {
 	meta.CreatedBy = createdBy
 	if int96.Zone != nil {
 		meta.CreatedBy = convertingPrefix + createdBy
 	}
-	meta.KeyValueMetadata = []format.KeyValue{{Key: "writer.date.proleptic", Value: "true"},
+	meta.KeyValueMetadata = []format.KeyValue{{Key: "writer.date.proleptic", Value: strconv.FormatBool(!hasJulianDates)},
 		{Key: "writer.time.zone", Value: cmp.Or(int96.Zone, time.UTC).String()}, {Key: "writer.zone.conversion.legacy", Value: "false"}}
 	if int96.IsJulian {
 		meta.KeyValueMetadata = append(meta.KeyValueMetadata, format.KeyValue{Key: julianNote, Value: "true"})
@@ -44,10 +45,10 @@ func sign(meta *fileMeta, int96 hivetype.Clock) {
 }
 
 // originOf reads what Hive and Spark note about their dates and times. Both use parquet-mr, and convert
-// INT96 to UTC. Other programs store the wall clock.
-func originOf(meta *format.FileMetaData) origin {
+// INT96 to UTC. Other programs store the wall clock. isOfOldHive says that Hive 1 or 2 has the file.
+func originOf(meta *format.FileMetaData, isOfOldHive bool) origin {
 	o := origin{isImpala: strings.HasPrefix(meta.CreatedBy, "impala")}
-	if !strings.HasPrefix(meta.CreatedBy, "parquet-mr") {
+	if !strings.HasPrefix(meta.CreatedBy, "parquet-mr") && !isOwn(meta) {
 		o.int96.Zone = time.UTC
 		return o
 	}
@@ -61,8 +62,14 @@ func originOf(meta *format.FileMetaData) origin {
 	o.dates.IsJulian = o.instants.IsJulian || notes["writer.date.proleptic"] == "false"
 	o.int96.Zone = hivetype.WriterZone(notes["writer.time.zone"])
 	o.int96.IsJulian = isSpark2 || notes["org.apache.spark.legacyINT96"] != "" || isHive4
+	if isOfOldHive && !isHive4 && notes["writer.time.zone"] == "" && notes["org.apache.spark.version"] == "" {
+		o.dates.IsJulian, o.int96.IsJulian = true, true
+	}
 	if isOwn(meta) {
 		o.int96.IsJulian = notes[julianNote] != ""
+	}
+	if meta.CreatedBy == createdBy {
+		o.int96.Zone = time.UTC
 	}
 	return o
 }

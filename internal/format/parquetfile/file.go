@@ -79,7 +79,7 @@ func open(r io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.Type
 	if names, ok := o.Settings["integers"].([]string); ok {
 		dropTimeTypes(f.meta.Schema, names)
 	}
-	tree := treeReader{elements: f.meta.Schema, made: originOf(&f.meta), zone: o.Zone}
+	tree := treeReader{elements: f.meta.Schema, made: originOf(&f.meta, o.IsJulian), zone: o.Zone}
 	if f.branches, err = tree.columns(); err != nil {
 		return nil, damaged(err)
 	}

@@ -31,12 +31,14 @@ type options struct {
 	int64Times bool
 	// clock turns TIMESTAMP into INT96. The zero Clock stores the wall clock.
 	clock hivetype.Clock
+	// isJulian stores early dates in the Julian calendar, and so the INT96 of the zero Clock.
+	isJulian bool
 	// isPlain leaves out dictionaries.
 	isPlain bool
 }
 
 func parseOptions(o fileformat.TypedOptions) (options, error) {
-	var result options
+	result := options{isJulian: o.IsJulian}
 	var ok bool
 	if result.codec, ok = codecs[o.Compress]; !ok {
 		return result, fmt.Errorf("compression %q does not exist in Parquet: use snappy, gzip, zstd, lz4 or none", o.Compress)

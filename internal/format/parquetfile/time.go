@@ -15,6 +15,8 @@ const (
 	microsPerDay = 86_400_000_000
 	// julianEpoch is the Julian day number of 1970-01-01.
 	julianEpoch = 2_440_588
+	// firstGregorianTime is 1582-10-15 in microseconds since 1970.
+	firstGregorianTime = hivetype.FirstGregorianDay * microsPerDay
 	// maxDays is how many days 64 bits of microseconds hold.
 	maxDays = math.MaxInt64 / microsPerDay
 )
@@ -34,6 +36,17 @@ func appendInt96(dst []byte, micros int64) []byte {
 	return binary.LittleEndian.AppendUint32(dst, uint32(day+julianEpoch))
 }
 
+// inJulian returns the number that has the same date and time in the Julian calendar, if that is before 1582-10-15.
+// The caller has refused the ten days that lack one.
+func inJulian(micros int64) int64 {
+	if micros >= firstGregorianTime {
+		return micros
+	}
+	stamper := hivetype.Stamper{Clock: hivetype.Clock{Zone: time.UTC, IsJulian: true}}
+	micros, _ = stamper.Stamp(micros)
+	return micros
+}
+
 // refuse implements TypedFormat.Refuse. It refuses the times that INT96 has no instant for.
 func refuse(settings fileformat.TypedOptions, c plugins.Column, v *plugins.Vector, refused *plugins.Refusals) {
 	if !HasTimes(c) || c.HasStandardTimes {
@@ -47,6 +60,9 @@ func refuse(settings fileformat.TypedOptions, c plugins.Column, v *plugins.Vecto
 	isSkipped := func(v *plugins.Vector, i int) bool {
 		if v.Kind != plugins.KindDatetime || v.IsNull(i) {
 			return false
+		}
+		if o.isJulian && !o.clock.IsJulian && v.Ints[i] < firstGregorianTime {
+			return true // Hive 1 and 2 have other offsets for those years
 		}
 		micros, ok := stamper.Stamp(v.Ints[i])
 		return !ok || micros < firstInstant && !o.clock.IsJulian // Hive 3 would show it a year later

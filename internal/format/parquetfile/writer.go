@@ -172,7 +172,8 @@ func (w *writer) Close() error {
 	if slices.ContainsFunc(w.columns, func(c *column) bool { return c.physical == format.Int96 }) {
 		clock = w.options.clock
 	}
-	sign(&meta, clock)
+	clock.IsJulian = clock.IsJulian || w.options.isJulian && clock.Zone == nil
+	sign(&meta, clock, w.options.isJulian)
 	for _, g := range w.groups {
 		meta.NumRows += g.NumRows
 	}
