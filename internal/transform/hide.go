@@ -39,7 +39,7 @@ func (r *Reader) rowOfSource(row int) string {
 // hideUnread removes all that may be a hidden value from a row that the source has refused. In a line of a file any
 // value may stand in any place, so neither the line nor the cause is shown.
 func (r *Reader) hideUnread(e plugins.RowError) plugins.RowError {
-	if !r.program.hidesAny() {
+	if r.o.OnlyFormats || !r.program.hidesAny() {
 		return e
 	}
 	raw, isByColumn := r.maskedObject(e.Raw)

@@ -19,6 +19,8 @@ type Options struct {
 	Source []plugins.Column
 	// Table answers source_table() if the reader has no SourceInfo.Table; empty if there is no answer.
 	Table string
+	// OnlyFormats says that weft has made the steps to give values the form of another tool. They keep no value secret.
+	OnlyFormats bool
 	// Key is the key of the run, which encrypts splits and positions. It is nil if these are not stored.
 	Key []byte
 }

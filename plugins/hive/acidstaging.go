@@ -38,7 +38,7 @@ func (w *writer) defineStaging(ctx context.Context, t *metastore.Table) (*metast
 		switch {
 		case err != nil:
 		case !database.IsOfHive3:
-			err = w.fatal(plugins.ReasonConfig, "", "%s, and weft needs Hive 3 or later for that; %s", whyStaged, loadWorkaround(t))
+			err = w.fatal(plugins.ReasonConfig, "", "%s, and weft needs Hive 3 or later for that; %s", whyStaged, w.loadWorkaround(t))
 		case parent == "":
 			parent, err = client.ExternalFolder(ctx, database)
 		}
@@ -77,7 +77,7 @@ func (w *writer) stagingTable(t *metastore.Table, location string) (*metastore.T
 		s := &staging.Storage
 		s.InputFormat, s.OutputFormat, s.Serializer, s.Parameters = t.Storage.InputFormat, t.Storage.OutputFormat, t.Storage.Serializer, p
 	default:
-		return nil, w.fatal(plugins.ReasonConfig, "", "it is transactional, and has the input format %s instead of ORC, Parquet or text; %s", t.Storage.InputFormat, loadWorkaround(t))
+		return nil, w.fatal(plugins.ReasonConfig, "", "it is transactional, and has the input format %s instead of ORC, Parquet or text; %s", t.Storage.InputFormat, w.loadWorkaround(t))
 	}
 	return &staging, nil
 }

@@ -174,7 +174,7 @@ func (w *writer) checkAppend(t *metastore.Table, name string, p *metastore.Parti
 	case w.planned.Buckets.Count > 0 && bucketingOf(t, p.Storage) != w.planned.Buckets:
 		difference = "other buckets"
 	case p.Storage.IsSkewed:
-		return w.fatal(plugins.ReasonSchema, "", "partition %s keeps skewed values in their own folders; %s", name, loadWorkaround(t))
+		return w.fatal(plugins.ReasonSchema, "", "partition %s keeps skewed values in their own folders; %s", name, w.loadWorkaround(t))
 	default:
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
@@ -55,9 +56,31 @@ func sparkWorkaround(t *metastore.Table, provider string) string {
 	return workaround
 }
 
-// loadWorkaround says how to fill a table that weft cannot write.
-func loadWorkaround(t *metastore.Table) string {
-	return fmt.Sprintf("load %s_load instead, and run in Hive: INSERT INTO %s SELECT * FROM %s", t, quoteTable(t, ""), quoteTable(t, "_load"))
+// loadWorkaround says how to fill a table that weft cannot write. The helper table goes with its files, so that no night
+// inserts the rows of an earlier one. Hive 2 cannot overwrite a transactional table.
+func (w *writer) loadWorkaround(t *metastore.Table) string {
+	var first, setting, clause string
+	verb := "INTO"
+	switch {
+	case w.config.mode != filetarget.Overwrite:
+	case t.Transactional():
+		first = " delete the rows that it replaces,"
+	default:
+		verb = "OVERWRITE"
+	}
+	if len(t.PartitionKeys) > 0 {
+		setting, clause = "SET hive.exec.dynamic.partition.mode=nonstrict; ", " PARTITION ("+nameList(t.PartitionKeys)+")"
+	}
+	return fmt.Sprintf("load %s_load instead with the writer's create=managed,%s and run in Hive: %sINSERT %s TABLE %s%s SELECT %s FROM %s; DROP TABLE %[8]s",
+		t, first, setting, verb, quoteTable(t, ""), clause, nameList(slices.Concat(t.Storage.Columns, t.PartitionKeys)), quoteTable(t, "_load"))
+}
+
+func nameList(columns []metastore.Column) string {
+	names := make([]string, len(columns))
+	for i, c := range columns {
+		names[i] = quoteName(c.Name)
+	}
+	return strings.Join(names, ", ")
 }
 
 // createStatement is the DDL of a new table.

@@ -102,12 +102,12 @@ const timestampFormats = "timestamp.formats"
 func (f format) parsesTexts() bool { return !f.isTyped() && f.Rows != csvRows }
 
 // refuseWriting refuses a table whose properties would make Hive misread what weft writes.
-func (w *warehouse) refuseWriting(t *metastore.Table, f format) error {
+func (w *writer) refuseWriting(t *metastore.Table, f format) error {
 	p := propertiesOf(t, t.Storage)
 	formats, err := hivetype.ParseTimeFormats(p[timestampFormats])
 	misreads := err != nil || hivetype.MisreadsTimes(formats, !t.IsOfHive4())
 	if !f.parsesTexts() || !misreads || !hasType(t.Storage.Columns, plugins.KindDatetime) {
 		return nil
 	}
-	return w.fatal(plugins.ReasonConfig, "", "%s is not supported for writing; %s", p.name(timestampFormats), loadWorkaround(t))
+	return w.fatal(plugins.ReasonConfig, "", "%s is not supported for writing; %s", p.name(timestampFormats), w.loadWorkaround(t))
 }

@@ -196,10 +196,10 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 
 // writableFormat returns the format of a table into which weft may put files.
 func (w *writer) writableFormat(t *metastore.Table) (format, error) {
-	if err := w.refuseSpecial(t, loadWorkaround(t)); err != nil {
+	if err := w.refuseSpecial(t, w.loadWorkaround(t)); err != nil {
 		return format{}, err
 	}
-	f, err := w.formatOf(t, t.Storage, loadWorkaround(t))
+	f, err := w.formatOf(t, t.Storage, w.loadWorkaround(t))
 	var why string
 	switch bucketErr := w.checkBuckets(t, f); {
 	case err != nil:
@@ -221,7 +221,7 @@ func (w *writer) writableFormat(t *metastore.Table) (format, error) {
 	default:
 		return f, w.refuseWriting(t, f)
 	}
-	return f, w.fatal(plugins.ReasonConfig, "", "%s; %s", why, loadWorkaround(t))
+	return f, w.fatal(plugins.ReasonConfig, "", "%s; %s", why, w.loadWorkaround(t))
 }
 
 // suitsHive is false for a known character set whose files Hive would misread.

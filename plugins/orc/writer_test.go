@@ -22,6 +22,15 @@ func TestManyColumnsDoNotMakeTinyStripes(t *testing.T) {
 	}
 }
 
+func TestJulianDayIsTheOppositeOfGregorianDay(t *testing.T) {
+	const firstDay, skippedDays = -719_162, 10 // 0001-01-01
+	for day := int64(firstDay); day < firstGregorianDay-skippedDays; day++ {
+		if got := gregorianDay(julianDay(day)); got != day {
+			t.Fatalf("day %d comes back as %d", day, got)
+		}
+	}
+}
+
 func TestWriterRefusesWhatCannotBeReadBack(t *testing.T) {
 	if _, err := NewWriter(io.Discard, oneColumn(Type{Kind: Timestamp}), WriterOptions{Zone: time.FixedZone("Local", 0)}); err == nil {
 		t.Error("the zone Local is accepted")

@@ -66,7 +66,7 @@ func (r *Run) findMisfits(ctx context.Context, units []plugins.Manifest) (misfit
 		}
 		err := dirty.Each(ctx, r.Folder.FS, path.Join(r.Folder.DirtyDir(), name), func(row dirty.Row) error {
 			left--
-			if r.hasNanos(row) {
+			if r.hasNanos(row) || r.isUnreadText(row) {
 				return nil
 			}
 			if m := (misfit{row.Column, row.Code}); slices.Contains(ofType, row.Code) && !slices.Contains(misfits, m) {
@@ -87,6 +87,15 @@ func (r *Run) hasNanos(row dirty.Row) bool {
 	return row.Stage == dirty.StageRead && row.Code == plugins.RowPrecision && slices.ContainsFunc(r.plan.Columns, func(c plugins.Column) bool {
 		return c.Name == row.Column && !c.IsInferred && (c.Kind == plugins.KindDatetime || c.Kind == plugins.KindTimestamp || c.Kind == plugins.KindTime)
 	})
+}
+
+// isUnreadText reports whether the reader has refused a value whose column takes any text. No other type would help.
+func (r *Run) isUnreadText(row dirty.Row) bool {
+	return row.Stage == dirty.StageRead && row.Code == plugins.RowConversion &&
+		slices.ContainsFunc(r.plan.Columns, func(c plugins.Column) bool { return c.Name == row.Column && !c.IsInferred }) &&
+		slices.ContainsFunc(r.plan.Target, func(c plugins.Column) bool {
+			return strings.EqualFold(c.Name, row.Column) && c.Kind == plugins.KindString && c.Length == 0
+		})
 }
 
 // altersFor asks the target for the statements that end some misfits.

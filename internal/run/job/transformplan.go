@@ -5,13 +5,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // newTransformed makes a reader with the columns of the source, and wraps it in the job's transforms.
 func (s *Spec) newTransformed(newReader func(plugins.Setup) (plugins.Reader, error), setup plugins.Setup, plan *Plan) (plugins.Reader, error) {
-	o := transform.Options{Steps: s.Transforms, Key: []byte(s.Key.Reveal()),
+	o := transform.Options{Steps: s.Transforms, Key: []byte(s.Key.Reveal()), OnlyFormats: s.FrontEnd() == remedy.Sqoop,
 		Env: transform.Env{Zone: setup.Zone, Now: cmp.Or(s.Began, setup.Planned, time.Now()), MaxRowBytes: setup.MaxRowBytes}}
 	if plan != nil {
 		o.Source = plan.Source
