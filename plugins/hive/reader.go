@@ -236,7 +236,7 @@ func (r *reader) choose(ctx context.Context, client *metastore.Client, stored *m
 			if err != nil {
 				return err
 			}
-			if own.Format.FileType == parquet {
+			if own.Format.isTyped() && !t.IsOfHive4() {
 				release, err := client.Release(ctx)
 				if err != nil {
 					return err

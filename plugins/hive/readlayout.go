@@ -32,7 +32,7 @@ type reading struct {
 	// CaseMatters says that Hive misses a name in a file that differs only in case.
 	CaseMatters bool   `json:"caseMatters,omitempty"`
 	AvroSchema  string `json:"avroSchema,omitempty"`
-	// IsJulian says that the metastore is that of Hive 1 or 2. It is set only for Parquet.
+	// IsJulian says that the metastore is that of Hive 1 or 2, whose files name no calendar.
 	IsJulian bool `json:"julian,omitempty"`
 	// IsExport says that HiveServer2 wrote the files; see exportedValue. IsFromORC says that it read ORC files.
 	IsExport  bool `json:"export,omitempty"`

@@ -48,7 +48,7 @@ func (r *reader) typedDecoder(l layout, columns []plugins.Column, rules *hivetyp
 		}
 	}
 	source := &typedfile.Source{TypedFormat: &renaming, Options: fileformat.TypedOptions{Zone: r.setup.Zone, IsJulian: l.Reading.IsJulian}, Zone: r.setup.Zone, MissingIsNull: true}
-	source.Options.Settings = map[string]any{"truncateNanos": r.config.TruncateNanos, "prolepticDefault": l.Format.IsProleptic,
+	source.Options.Settings = map[string]any{"truncateNanos": r.config.TruncateNanos, "prolepticDefault": l.Format.IsProleptic && !l.Reading.IsJulian,
 		"integers": integers, avrofile.TableSchema: l.Reading.AvroSchema}
 	return source.NewDecoder(fields), nil
 }

@@ -35,7 +35,7 @@ func (w *writer) newConverter(t *metastore.Table) (c *converter, err error) {
 	if c.layout, err = w.layoutOfTable(t); err != nil {
 		return nil, err
 	}
-	c.layout.Reading.IsJulian = w.planned.HasOldCalendar && c.layout.Format.FileType == parquet
+	c.layout.Reading.IsJulian = w.planned.HasOldCalendar
 	if c.typed, _, err = typedfile.Find(c.layout.Format.FileType); err != nil {
 		return nil, err
 	}

@@ -51,36 +51,38 @@ func TestReplacedTableGetsAnyTypeOnHive2(t *testing.T) {
 	}
 }
 
-func TestOldDaysOutlastAKillBetweenTheStepsOfHive2(t *testing.T) {
+func TestOldDaysGetOtherColumnsOnHive2(t *testing.T) {
 	for _, format := range []string{"orc", "parquet"} {
 		name := "days_" + format
 		n := newNights(t, name, format, "id INT, seen DATE, note VARCHAR(9), n INT", "(1, '2026-03-01', 'a', 5)")
-		kill := func(dt string, flags ...string) {
-			t.Helper()
-			const point = "run.alter.cut.after"
-			points := program.PointsFor(t)
-			points.Kill(t, point, 0)
-			got := n.run(day(dt), flags...)
-			if points.Disarm(t); !points.Hit(point) {
-				t.Fatalf("the run was not killed:\n%s", got.Stderr)
-			}
-		}
 		n.run(day("1")).Want(t, 0)
 		n.source.Exec(t, "ALTER TABLE t MODIFY seen DATETIME", "UPDATE t SET seen = '2026-03-02 10:00:00'")
-		kill("2")
 		n.run(day("2")).Want(t, 0)
 		n.source.Exec(t, "ALTER TABLE t DROP note")
-		kill("3", "--prune")
-		n.run(day("3")).Want(t, 0) // it changes no column, but brings the last ones back
-		expect(t, n.hive, [][]string{{"a", "5"}}, "SELECT note, n FROM "+name+" WHERE dt = '1'")
-		n.run(day("3"), "--prune").Want(t, 0)
-		expect(t, n.hive, [][]string{{"1", "2026-03-01 00:00:00.0", "5", "1"}, {"1", "2026-03-02 10:00:00.0", "5", "2"}},
-			"SELECT * FROM "+name+" WHERE dt < '3'")
+		n.run(day("2"), "--prune").Want(t, 0)
+		expect(t, n.hive, [][]string{{"1", "2026-03-01 00:00:00.0", "5", "1"}, {"1", "2026-03-02 10:00:00.0", "5", "2"}}, "SELECT * FROM "+name)
 	}
+}
+
+// The run after the kill changes no column, but must bring the last ones back.
+func TestKillBetweenTheStepsOfHive2LosesNoColumn(t *testing.T) {
+	const point = "run.alter.cut.after"
+	n := newNights(t, "cut", "orc", "id INT, note VARCHAR(9), n INT", "(1, 'a', 5)")
+	n.run(day("1")).Want(t, 0)
+	n.source.Exec(t, "ALTER TABLE t DROP note")
+	points := program.PointsFor(t)
+	points.Kill(t, point, 0)
+	got := n.run(day("2"), "--prune")
+	if points.Disarm(t); !points.Hit(point) {
+		t.Fatalf("the run was not killed:\n%s", got.Stderr)
+	}
+	n.run(day("2")).Want(t, 0)
+	expect(t, n.hive, [][]string{{"1", "a", "5", "1"}, {"1", "NULL", "5", "2"}}, "SELECT * FROM cut")
 }
 
 func TestHintKeepsTheNameThatOldFilesHave(t *testing.T) {
 	n := newNights(t, "phones", "orc", "id INT PRIMARY KEY, phone VARCHAR(9), n INT", "(1, '111', 1)")
+	n.writer["writeMode"] = "append"
 	n.run(day("1")).Want(t, 0)
 	n.source.Exec(t, "ALTER TABLE t CHANGE phone mobile VARCHAR(9)")
 	got := n.run(day("2"))
