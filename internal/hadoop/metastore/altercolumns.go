@@ -36,7 +36,7 @@ func (c *Client) AlterColumns(ctx context.Context, t *Table) error {
 		}
 	}
 	err := c.alterWithPartitions(ctx, t)
-	if err == nil || !strings.Contains(err.Error(), typeCheckText) {
+	if err == nil || !strings.Contains(err.Error(), typeCheckText) { // the words of Hive
 		return err
 	}
 	if err := c.cutColumns(ctx, t); err != nil {
