@@ -118,7 +118,8 @@ func TestImportMarksActiveJobsThatCouldDoubleRows(t *testing.T) {
 	wantMarked := func(want ...int) {
 		t.Helper()
 		for id, j := range w.importAll() {
-			if text := w.read(j.File); strings.Contains(text, `"stillRunsIn": "DataX-Web"`) != slices.Contains(want, id) || len(j.Advice) > 0 {
+			text, wasNeverStarted := w.read(j.File), id == 4 // the report says so, and nothing else
+			if strings.Contains(text, `"stillRunsIn": "DataX-Web"`) != slices.Contains(want, id) || (len(j.Advice) > 0) != wasNeverStarted {
 				t.Errorf("job %d: %+v\n%s", id, j, text)
 			}
 		}

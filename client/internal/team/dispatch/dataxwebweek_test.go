@@ -17,6 +17,8 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/client/internal/team/versions"
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -105,7 +107,8 @@ func (w *week) runDataXWeb(day int) {
 func (w *week) startServer() {
 	folder := team.Folder{Jobs: w.folder}
 	c := dbrig.Must(client.New(client.Options{Environ: []string{"HOME=" + w.Home}, Program: dbrig.Program.Path(w.t)}))(w.t)
-	server := dbrig.Must(Open(Options{Client: c, Folder: folder, Versions: &versions.Store{Folder: folder},
+	registry := dbrig.Must(plugins.NewRegistry(new(backend.Config).AllPlugins(nil)...))(w.t)
+	server := dbrig.Must(Open(Options{Client: c, Registry: registry, Folder: folder, Versions: &versions.Store{Folder: folder},
 		Config: scheduler.Config{MaxRuns: 8, MaxRunsPerConnection: 8, LateAfter: 24 * time.Hour}}))(w.t)
 	dbrig.Must(0, server.ReadSchedules())(w.t)
 	ctx, cancel := context.WithCancel(context.Background())
