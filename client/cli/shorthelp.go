@@ -17,7 +17,7 @@ const (
 	shortHelpExamples = 3
 )
 
-// firstCommands are those of a first day, in the order in which people need them.
+// firstCommands are the commands that a new user needs, in the order in which weft -h lists them.
 const firstCommands = "ls head copy sync diff run submit status resume accept ui"
 
 // mainFlags has the flags that -h shows, for the commands that have many. Any other command shows all but the overrides.

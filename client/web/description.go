@@ -16,7 +16,7 @@ var chineseFile []byte
 // description thus loses its translation, instead of keeping a wrong one.
 type translations map[string]string
 
-// translationsOf returns those of the pages, and those that some plugins bring.
+// translationsOf returns the translations of the pages, together with the translations that plugins bring.
 func translationsOf(list []plugins.Plugin) (texts translations, _ error) {
 	for _, p := range list {
 		if own := p.Presentation.Chinese; own != "" {

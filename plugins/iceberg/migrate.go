@@ -121,7 +121,7 @@ func (m *migrator) makeRequest() (err error) {
 	m.hasOwnersIdentifier = m.findOwnersIdentifier()
 	m.d.found = w.chooseTypes(m.columns, schemachange.ParseStored(m.d.Properties[madeProperty]))
 	switch canRebuild := r.CanRebuild && w.config.SyncSettings().Removes(); {
-	case w.survey.UUID == "": // the made design is that of this plan
+	case w.survey.UUID == "": // this plan has made the design
 		w.sizeNumbers(m.columns, nil, nil, canRebuild)
 	case r.Stored != nil || r.Rebuild:
 		w.sizeNumbers(m.columns, r.Have, r.Made, canRebuild)

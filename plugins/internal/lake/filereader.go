@@ -88,7 +88,8 @@ func (f Files) OpenRows(ctx context.Context, request FileRequest) (_ *FileReader
 func (r *FileReader) HasAllFields() bool { return len(r.constants) == 0 }
 
 func (r *FileReader) seek() error {
-	if r.groups = r.typed.Groups(); len(r.groups) > 0 && r.groups[0].IsUncounted {
+	r.groups = r.typed.Groups()
+	if len(r.groups) > 0 && r.groups[0].IsUncounted {
 		return r.typed.Seek(r.places, 0, 0)
 	}
 	var rows, skip int64
@@ -98,7 +99,8 @@ func (r *FileReader) seek() error {
 		}
 		rows += g.Rows
 	}
-	if r.First = r.From; rows != r.Rows {
+	r.First = r.From
+	if rows != r.Rows {
 		return fault.Fatal("", "", "the file has %d rows, but its manifest says %d", rows, r.Rows)
 	} else if rows == 0 {
 		return nil

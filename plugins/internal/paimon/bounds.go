@@ -33,7 +33,8 @@ func newBounds(t tuple) *bounds {
 func (b *bounds) add(columns []plugins.Vector, rows int) {
 	for i, at := range b.columns {
 		f, v := &b.fields[i], &columns[at]
-		if f.nulls += int64(v.Nulls); v.Nulls == rows || lake.IsFloat(v.Kind) || v.Kind == plugins.KindBytes {
+		f.nulls += int64(v.Nulls)
+		if v.Nulls == rows || lake.IsFloat(v.Kind) || v.Kind == plugins.KindBytes {
 			continue
 		}
 		low, high := findEnds(v, rows)

@@ -44,7 +44,8 @@ func (b *bucket) settle(ctx context.Context, fresh, noted, old []entry) ([]entry
 // newMerger merges files of the run. The version in a later file wins, if a key may repeat.
 func (b *bucket) newMerger(s *source, files []dataFile, mayRepeat bool) *merger {
 	m := s.newMerger(files)
-	if m.ignoresSequences = true; !mayRepeat {
+	m.ignoresSequences = true
+	if !mayRepeat {
 		m.onRepeat = repeatedKey
 	}
 	return m
@@ -231,7 +232,8 @@ func (j *joiner) decide(ctx context.Context, fresh, noted, old *cursor) error {
 	case old == nil, j.deletions.IsOff, noted != nil && !noted.isDelete(), j.mark >= 0 && !old.Chunk.Columns[j.mark].IsNull(old.row):
 		return nil
 	}
-	if j.counted.Deleted++; j.mark < 0 {
+	j.counted.Deleted++
+	if j.mark < 0 {
 		return j.files.copyRow(ctx, j.old.source, old, j.sequence, rowDelete)
 	}
 	return j.rewrite(ctx, old, []int{j.mark}, func(v *plugins.Vector, _ int) { v.AppendInt(time.Now().Truncate(time.Second).UnixMicro()) })

@@ -197,7 +197,8 @@ func (w *writer) nextSchema(v *view, latest *schema) (*schema, error) {
 	if next.Comment == d.base.Comment {
 		next.Comment = latest.Comment
 	}
-	if next.ID, next.Time = latest.ID, latest.Time; !bytes.Equal(jsonOf(next), jsonOf(latest)) {
+	next.ID, next.Time = latest.ID, latest.Time
+	if !bytes.Equal(jsonOf(next), jsonOf(latest)) {
 		next.ID, next.Time = latest.ID+1, time.Now().UnixMilli()
 	}
 	l, err := newLayout(next)

@@ -43,7 +43,7 @@ func (w *writer) keyNames() []string {
 	return w.config.Key
 }
 
-// newSchema returns that of a new table. Appended rows may repeat the key of their source, so that table gets none.
+// newSchema returns the schema of a new table. Appended rows may repeat the key of their source, so that table gets none.
 func (w *writer) newSchema(columns []plugins.Column) (*schema, error) {
 	s := &schema{Version: formatVersion, HighestID: -1, PartitionKeys: []string{}, PrimaryKeys: []string{}, Time: time.Now().UnixMilli(),
 		Options: map[string]string{createdOption: "true", maintainedOption: "true"}}
@@ -205,11 +205,13 @@ func (d *design) targetFor(source []plugins.Column) ([]plugins.Column, error) {
 	for i := range target {
 		c, t := &target[i], fields[i].Type
 		declared := t.declared()
-		if c.Nullable = !t.notNull; t.parts == nil {
+		c.Nullable = !t.notNull
+		if t.parts == nil {
 			// The name CHAR would let the encoder cut the spaces with which Flink pads a key.
 			c.Length, c.Scale, c.SourceType = declared.Length, min(c.Scale, declared.Scale), pick.If(strings.HasPrefix(t.name, "CHAR"), "VAR", "")+t.name
 		}
-		if *c = hivetype.TakingArrays(*c, source[i]); c.List != nil {
+		*c = hivetype.TakingArrays(*c, source[i])
+		if c.List != nil {
 			c.List.MayBecomeText = d.mayRetype && d.chosen.Of[i].Type == ""
 		}
 	}

@@ -204,7 +204,7 @@ func (t *table) pinnedSnapshots(ctx context.Context) ([]snapshot, error) {
 	return t.snapshotsIn(ctx, kinds...)
 }
 
-// allSnapshots returns those of all branches, and all tags.
+// allSnapshots returns the snapshots of all branches, and all tags.
 func (t *table) allSnapshots(ctx context.Context) ([]snapshot, error) {
 	pinned, err := t.pinnedSnapshots(ctx)
 	if err != nil {

@@ -173,7 +173,8 @@ func (t *table) liveFiles(ctx context.Context, lists []manifest) (live []entry, 
 	var added []*entry
 	newest := map[fileID]*entry{}
 	err := t.eachEntry(ctx, lists, func(e *entry) {
-		if newest[e.id()] = e; e.Kind == entryAdds {
+		newest[e.id()] = e
+		if e.Kind == entryAdds {
 			added = append(added, e)
 		}
 	})

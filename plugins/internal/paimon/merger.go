@@ -20,7 +20,7 @@ type cursor struct {
 	*lake.FileReader
 	file    dataFile
 	deleted *roaring64.Bitmap // nil without a deletion vector
-	// keys has those of the chunk in the form of tuple.appendOrder. key is that of the row.
+	// keys has the chunk's keys in the form of tuple.appendOrder. key is the current row's key.
 	keys plugins.Vector
 	key  []byte
 	row  int
@@ -168,7 +168,8 @@ func (m *merger) passKey(ctx context.Context) error {
 func (m *merger) openDue(ctx context.Context, from []byte) (err error) {
 	for len(m.pending) > 0 && (m.Len() == 0 || bytes.Compare(m.pending[0].Min, m.cursors[0].key) <= 0) {
 		c := &cursor{file: m.pending[0]}
-		if m.pending = m.pending[1:]; bytes.Compare(c.file.Max, from) < 0 {
+		m.pending = m.pending[1:]
+		if bytes.Compare(c.file.Max, from) < 0 {
 			continue
 		}
 		if c.file.Vector != nil {

@@ -146,7 +146,7 @@ func (m *migrator) makeRequest() (err error) {
 	r.SetStored(made)
 	m.chooseTypes(made)
 	switch canRebuild := r.CanRebuild && w.config.Sync.Removes(); {
-	case w.survey.Created == 0: // the made design is that of this plan
+	case w.survey.Created == 0: // this plan has made the design
 		m.sizeNumbers(nil, nil, canRebuild)
 	case r.Stored != nil || r.Rebuild:
 		m.sizeNumbers(r.Have, r.Made, canRebuild)

@@ -68,7 +68,7 @@ func (w *writer) replacesRows(ctx context.Context, v *view) (bool, error) {
 	return true, nil
 }
 
-// settle builds on a view. names are those of the stagedUnits, and units is nil unless the run is a sync.
+// settle builds on a view. names are the names of the stagedUnits, and units is nil unless the run is a sync.
 func (w *writer) settle(ctx context.Context, v *view, names []string, units []plugins.Manifest) (s *settler, err error) {
 	s = &settler{w: w, v: v}
 	var staged stagedUnit
