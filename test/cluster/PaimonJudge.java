@@ -8,6 +8,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.util.*;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import org.apache.paimon.KeyValueFileStore;
 import org.apache.paimon.consumer.Consumer;
@@ -30,10 +31,10 @@ import org.apache.paimon.types.*;
 /** Lets Paimon's library work on local tables. paimon.go lists the commands. */
 public class PaimonJudge {
   static final ObjectMapper JSON = new ObjectMapper();
+  static final Map<Path, Writer> STREAMS = new ConcurrentHashMap<>();
   final Path folder;
   final SchemaManager schemas;
   final List<String> output = new ArrayList<>();
-  final String user = UUID.randomUUID().toString();
 
   PaimonJudge(String folder) {
     this.folder = new Path(folder);
@@ -82,6 +83,13 @@ public class PaimonJudge {
       case "write" -> write(args, RowKind.INSERT);
       case "delete" -> write(args, RowKind.DELETE);
       case "compact" -> write(null, null);
+      case "stream" -> stream().commit(args, RowKind.INSERT, ++stream().checkpoint);
+      case "stream-compaction" -> stream().commit(null, null, ++stream().checkpoint);
+      case "finish" -> {
+        stream().commit(args, RowKind.INSERT, Long.MAX_VALUE);
+        STREAMS.remove(folder).close();
+      }
+      case "stop" -> STREAMS.remove(folder).close();
       case "truncate" -> {
         try (var commit = table().newBatchWriteBuilder().newCommit()) {
           commit.truncatePartitions(List.of(Map.of(name, args.get(1).asText())));
@@ -117,15 +125,36 @@ public class PaimonJudge {
     schemas.createTable(schema.build());
   }
 
-  /** Commits rows. Without rows it compacts all buckets. */
+  /** Commits rows as a batch job does. */
   void write(JsonNode rows, RowKind kind) throws Exception {
-    var table = table();
-    try (var io = IOManager.create(System.getProperty("java.io.tmpdir"));
-        var write = table.newWrite(user).withIOManager(io);
-        var commit = table.newCommit(user)) {
-      var keys = new RowPartitionKeyExtractor(table.schema());
-      var assigner = new HashBucketAssigner(table.snapshotManager(), user, table.store().newIndexFileHandler(), 1, 1, 0,
+    try (var writer = new Writer(table())) {
+      writer.commit(rows, kind, Long.MAX_VALUE);
+    }
+  }
+
+  /** Returns the writer of the table that stays open between scripts. */
+  Writer stream() {
+    return STREAMS.computeIfAbsent(folder, f -> new Writer(table()));
+  }
+
+  static class Writer implements AutoCloseable {
+    final String user = UUID.randomUUID().toString();
+    final FileStoreTable table;
+    final IOManager io = IOManager.create(System.getProperty("java.io.tmpdir"));
+    final TableWriteImpl<?> write;
+    final HashBucketAssigner assigner;
+    long checkpoint;
+
+    Writer(FileStoreTable table) {
+      this.table = table;
+      write = table.newWrite(user).withIOManager(io);
+      assigner = new HashBucketAssigner(table.snapshotManager(), user, table.store().newIndexFileHandler(), 1, 1, 0,
           table.coreOptions().dynamicBucketTargetRowNum(), -1);
+    }
+
+    /** Commits rows. Without rows it compacts all buckets. */
+    void commit(JsonNode rows, RowKind kind, long identifier) throws Exception {
+      var keys = new RowPartitionKeyExtractor(table.schema());
       if (rows == null) {
         for (var bucket : table.newSnapshotReader().bucketEntries()) {
           write.compact(bucket.partition(), bucket.bucket(), true);
@@ -140,7 +169,16 @@ public class PaimonJudge {
           write.write(row);
         }
       }
-      commit.commit(Long.MAX_VALUE, write.prepareCommit(true, Long.MAX_VALUE));
+      try (var commit = table.newCommit(user).ignoreEmptyCommit(identifier == Long.MAX_VALUE)) {
+        commit.commit(identifier, write.prepareCommit(true, identifier));
+      }
+      assigner.prepareCommit(identifier);
+    }
+
+    @Override
+    public void close() throws Exception {
+      write.close();
+      io.close();
     }
   }
 

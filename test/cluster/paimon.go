@@ -67,6 +67,8 @@ func StartPaimon(ctx context.Context) (_ *Paimon, err error) {
 //	set "option", "value"
 //	write [1,"a"], [2,"b"]                         commits rows; delete takes whole rows too
 //	compact                                        compacts each bucket fully
+//	stream [1,"a"]                                 commits rows by a writer that stays open; stream-compaction lets it compact
+//	finish [1,"a"]                                 ends that writer with a last commit; stop ends it without one
 //	truncate "key", "value"                        empties a partition
 //	expire                                         removes all snapshots but the latest
 //	tag "name"                                     also untag "name", and branch "name", "tag"

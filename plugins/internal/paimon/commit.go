@@ -139,7 +139,7 @@ func (w *writer) currentSettlement(ctx context.Context, v *view, plan commitPlan
 	case v.snapshot.ID < max(plan.Snapshot, w.survey.Base.ID):
 		return nil, fault.Fatal(plugins.ReasonChanged, "this run has changed nothing; start a new one", "%s was rolled back during the run", w.subject())
 	case isCurrent:
-		return s, w.checkBuckets(v, s)
+		return s, w.checkBuckets(ctx, v, s)
 	case s.Replaces || w.config.syncs():
 		return nil, fault.Fatal(plugins.ReasonChanged, "this run has changed nothing; start a new one",
 			"another writer has changed rows of %s that this run replaces", w.subject())
@@ -148,11 +148,12 @@ func (w *writer) currentSettlement(ctx context.Context, v *view, plan commitPlan
 	if err != nil {
 		return nil, err
 	}
-	return &again.result, w.checkBuckets(v, &again.result)
+	return &again.result, w.checkBuckets(ctx, v, &again.result)
 }
 
-// checkBuckets refuses a partition whose old files have another number of buckets, or an index that weft does not know.
-func (w *writer) checkBuckets(v *view, s *settlement) error {
+// checkBuckets refuses a partition whose old files have another number of buckets, or that a streaming job may have open. It
+// also refuses an index that weft does not know.
+func (w *writer) checkBuckets(ctx context.Context, v *view, s *settlement) error {
 	isWritten := map[string]bool{}
 	for _, e := range s.Added {
 		isWritten[string(e.Partition)] = !s.Replaces
@@ -168,7 +169,7 @@ func (w *writer) checkBuckets(v *view, s *settlement) error {
 			return fault.Fatal(plugins.ReasonSchema, "drop that index", "%s has an index of the type %.50s, which weft cannot keep", w.subject(), e.Type)
 		}
 	}
-	return nil
+	return w.checkStreamingJobs(ctx, v, s.Added)
 }
 
 // nextSchema returns the schema that the commit needs: the latest one, or its successor. Others may have changed options.
@@ -343,5 +344,8 @@ func (w *writer) RemovePart(ctx context.Context, part plugins.Part) error {
 	})
 }
 
-// newMark returns one for files and snapshots that belong to no run.
-func newMark() string { return "weft-" + digestOf(uuid.NewString()) }
+// markPrefix begins each commit user of weft.
+const markPrefix = "weft-"
+
+// newMark returns a commit user for files and snapshots that belong to no run.
+func newMark() string { return markPrefix + digestOf(uuid.NewString()) }

@@ -97,7 +97,7 @@ type WriterConfig struct {
 	SchemaChange string                 `json:"schemaChange" values:"add,fail" doc:"add follows the changes of the source. It is the default for tables that weft has created."`
 	Properties   map[string]string      `json:"properties" level:"advanced" doc:"The options of a new table, such as bucket."`
 	Types        map[string]string      `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"time\": \"string\"}. auto gives a column the type that weft chooses."`
-	OnlyWriter   bool                   `json:"onlyWriter" level:"advanced" doc:"Says that only weft commits to this table. A table of your own on an object store needs that, or a metastore."`
+	OnlyWriter   bool                   `json:"onlyWriter" level:"advanced" doc:"Says that no job of Paimon runs on this table while weft writes it. You need it after a streaming job, and for your own table on an object store without a metastore."`
 	Sync         rowsync.RecentSettings `json:"sync" level:"advanced" doc:"The settings of mode sync."`
 
 	part plugins.Part // the entries of Partition with a value

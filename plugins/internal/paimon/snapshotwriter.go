@@ -36,8 +36,11 @@ func (o *output) commit(ctx context.Context, v *view, c snapshotChange, beforeSe
 	}
 	last := v.snapshot
 	s := snapshot{Version: formatVersion, ID: last.ID + 1, SchemaID: c.schemaID, User: c.user, Identifier: math.MaxInt64, Kind: c.kind,
-		LogOffsets: last.LogOffsets, Watermark: last.Watermark, NextRowID: last.NextRowID, Properties: c.properties,
+		LogOffsets: last.LogOffsets, Watermark: last.Watermark, NextRowID: last.NextRowID,
 		Statistics: pick.If(last.SchemaID == c.schemaID, last.Statistics, "")}
+	if s.Properties, err = v.propertiesFor(ctx, c); err != nil {
+		return snapshot{}, err
+	}
 	for _, e := range delta {
 		s.DeltaRows += pick.If(e.Kind == entryAdds, e.File.Rows, -e.File.Rows)
 	}

@@ -66,7 +66,7 @@ func (s services) newWriter(config *WriterConfig, setup plugins.Setup) (plugins.
 func (w *writer) commitUser() string { return commitUserOf(w.setup.Run, w.setup.Planned) }
 
 func commitUserOf(run string, planned time.Time) string {
-	return "weft-" + digestOf(fmt.Sprintln(run, planned.UnixMicro()))
+	return markPrefix + digestOf(fmt.Sprintln(run, planned.UnixMicro()))
 }
 
 // Map implements plugins.Mapper.
@@ -153,7 +153,7 @@ func (w *writer) inspect(ctx context.Context, v *view) ([]plugins.Finding, error
 	w.survey.Base = v.basisOf(isInPart)
 	replaces, err := w.replacesRows(ctx, v)
 	if err == nil && len(d.PartitionKeys) == 0 { // otherwise only the rows say which partitions are written
-		err = w.checkBuckets(v, &settlement{Added: v.live, Replaces: replaces})
+		err = w.checkBuckets(ctx, v, &settlement{Added: v.live, Replaces: replaces})
 	}
 	return found, err
 }
