@@ -3,6 +3,7 @@ package plan
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/internal/abilities"
@@ -222,8 +223,19 @@ func mapToTarget(ctx context.Context, o Options, source withSource, writer *abil
 		return nil, fault.OfSide(fault.Target, source.hasTypes && len(source.Plan.Inferred) == 0, err)
 	}
 	source.Plan.Target = columns
+	source.dropDoubtsOfTypedColumns()
 	source.addFindings(found)
 	return numbers, numbers.watchLists(writer)
+}
+
+// dropDoubtsOfTypedColumns removes the reader's warning that a column of a file stays text, if the target has a type for it.
+// The values that do not fit that type become dirty rows, which say why.
+func (s withSource) dropDoubtsOfTypedColumns() {
+	isTyped := map[string]bool{}
+	for i, c := range s.Plan.Columns {
+		isTyped["column "+c.Name] = c.IsInferred && c.Kind == plugins.KindString && s.Plan.Target[i].Kind != plugins.KindString
+	}
+	s.Findings = slices.DeleteFunc(s.Findings, func(f plugins.Finding) bool { return f.Key == "infer" && isTyped[f.Subject] })
 }
 
 // planOldDay completes a plan that leaves the target as it is, because that has a later day already. It has no splits.

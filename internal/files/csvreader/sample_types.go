@@ -356,6 +356,9 @@ func (t *typeSample) warnOfTypes(notes []infer.Note) {
 			note.Why += fmt.Sprintf(": %.40q does not fit", note.Misfit)
 		}
 		t.warn("infer", note.Remedies(), "%s", note.Why)
+		if note.Misfit != "" {
+			t.findings[len(t.findings)-1].Subject = "column " + t.columns[note.Column].Name
+		}
 		if i >= maxTypeWarnings {
 			t.findings[len(t.findings)-1].Severity = plugins.Note
 			others = append(others, t.columns[note.Column].Name)

@@ -3,7 +3,10 @@ package sqldb
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"strings"
 	"unicode/utf8"
+
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // StagingNames returns the name of the staging table, and the name that the old table has until it
@@ -20,4 +23,15 @@ func StagingNames(run, table string, limitBytes int) (staging, replaced string) 
 		table = table[:keep]
 	}
 	return prefix + "_new_" + table, prefix + "_old_" + table
+}
+
+var stagingPrefix = lazyregexp.New(`^_weft_[0-9a-f]{10}_new_`)
+
+// WithoutStagingName lets a text of the server name the target, where it names the staging table or one of its constraints.
+// into is the table that got the rows. The text stays as it is if that is no staging table.
+func WithoutStagingName(text, into string) string {
+	if prefix := stagingPrefix().FindString(into); prefix != "" {
+		return strings.ReplaceAll(text, prefix, "")
+	}
+	return text
 }

@@ -126,7 +126,7 @@ func (l *Load) RefuseFor(index int, err error) {
 		e.Advice = l.writer.LostConstraintAdvice().String()
 		e.Cause += ". " + e.Advice
 	}
-	e.Index = index
+	e.Index, e.Cause = index, sqldb.WithoutStagingName(e.Cause, l.Into.Name)
 	l.Refuse(e)
 }
 

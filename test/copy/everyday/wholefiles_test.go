@@ -2,6 +2,7 @@ package everyday
 
 import (
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -88,4 +89,16 @@ func TestLaterFilesOfAnUpsertWaitForTheBadOne(t *testing.T) {
 	n.put("in/2.csv", "id,v\n1,20\n2,22\n")
 	n.loadsInbox(0, "2 new", "--upsert", "--key=id")
 	n.Expect("SELECT v FROM t ORDER BY id", "30", "22")
+}
+
+func TestDirtyRowsOfAFileAreExplainedByTheOwnersTable(t *testing.T) {
+	target := dbrig.NewPostgres(t).Exec("CREATE TABLE pay (id int PRIMARY KEY, amount numeric(6,2) CHECK (amount > 0))")
+	file, u := newNights(t).put("pay.csv", "id,amount\n1,1.50\n2,abc\n3,-1\n1,2.50\n4,3.50\n"), dbrig.NewUser(t, nil)
+	if said := u.Says(0, "3 dirty", "copy", file, target.URL()+"/pay", "--error-limit=3", "--name=pay"); strings.Contains(said, "is text") {
+		t.Errorf("the run warns of a text although the table has a number:\n%s", said)
+	}
+	if said := u.Says(0, `relation "pay"`, "dirty", "pay"); !strings.Contains(said, `"pay_pkey"`) || strings.Contains(said, "_weft_") {
+		t.Errorf("the reasons do not name the table and its key:\n%s", said)
+	}
+	u.Says(0, `column "amount" is text`, "copy", file, target.URL()+"/new")
 }
