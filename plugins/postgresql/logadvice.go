@@ -29,8 +29,9 @@ const (
 
 const publishStored = "(publish_generated_columns = stored)"
 
-// virtualColumnCaution names the one schema change that a full replica identity does not outlive.
-const virtualColumnCaution = "A table with a full replica identity needs REPLICA IDENTITY DEFAULT before it gets a virtual column"
+// virtualColumnCaution gives the reason for a full replica identity, and names the one schema change that it does not outlive.
+const virtualColumnCaution = "With REPLICA IDENTITY FULL, the updates and deletes of a published table never fail for lack of a key. " +
+	"If you later add a virtual column to such a table, first set REPLICA IDENTITY DEFAULT"
 
 // candidate is a member that the advice may name.
 type candidate struct {

@@ -110,7 +110,10 @@ func (r *Run) giveUpPlan(ctx context.Context, why *sched.Failure) bool {
 		return false
 	}
 	flaw := cmp.Or(r.knownFlaw(), "the schema of the source has changed during the run, so the table is planned again")
-	slowway.Report(r.Log, flaw+": "+why.Cause)
+	if r.misfits == nil || r.mustLoadAgain.Load() { // the text of a misfit is the cause already
+		flaw += ": " + why.Cause
+	}
+	slowway.Report(r.Log, flaw)
 	return true
 }
 
