@@ -122,7 +122,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.Bool(string(plugins.LoadAppend), false, "keep the rows that the target has")
 	flags.Bool(string(plugins.LoadReplace), false, "replace all rows of each target table, partition or folder")
 	flags.Bool(string(plugins.LoadUpsert), false, "update the rows whose key the target has, and add the others")
-	flags.StringSliceVar(&f.Key, "key", nil, "the `COLUMNS` that identify a row in the target (default: its primary key); a database uses them only in an upsert or a sync")
+	flags.StringSliceVar(&f.Key, "key", nil, "the `COLUMNS` that identify a row in the target (default: its primary key); a table that weft creates gets them as its key")
 	flags.StringSliceVar(&f.Partition, "partition", nil, "partition `KEYS` of a table or folder: dt=2026-03-01 loads only that part; a column, or day(created) in Iceberg, lays out a new one")
 	flags.StringVar(&f.Format, "format", "", "the `FORMAT` of written files: csv, tsv, json (an array), jsonl, xlsx, avro, orc or parquet")
 	flags.BoolVar(&f.SingleFile, "single-file", false, "let a target such as orders.parquet be one file, and not a folder")

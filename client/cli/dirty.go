@@ -195,6 +195,10 @@ func replayText(r *client.DirtyReplay) string {
 	for _, text := range r.Changed {
 		fmt.Fprintf(&b, "changed: %s\n", text)
 	}
-	fmt.Fprintf(&b, "repair the rows in %s, then: %s\n", r.File, r.Command)
+	if r.Rows > 0 || r.IsKept {
+		fmt.Fprintf(&b, "repair the rows in %s, then: %s\n", r.File, r.Command)
+	} else {
+		fmt.Fprintf(&b, "add the rows to %s by hand, then: %s\n", r.File, r.Command)
+	}
 	return b.String()
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -69,6 +70,10 @@ func (m *Mapper) checkNamedKey(t *sqldb.Table) []plugins.Finding {
 // checkKey refuses an update or replace that cannot identify existing rows.
 func (m *Mapper) checkKey(t *sqldb.Table, target []plugins.Column) []plugins.Finding {
 	switch {
+	case m.System.NeedsWholeKey && len(t.Keys) == 0:
+		refusal := plugins.Misconfigured("writeMode", fmt.Sprintf("table %s has no unique key by which %s could find rows", t, m.Config.Writes()), "")
+		return []plugins.Finding{refusal.WithAdvice(remedy.JobHint(
+			"give the table a primary key or a unique index on the columns that identify a row, or use %s to add all rows again", remedy.Append))}
 	case m.System.NeedsWholeKey && sqldb.KeyOf(m.keysOf(t), target) == nil:
 		list := make([]string, len(t.Keys))
 		for i, k := range t.Keys {

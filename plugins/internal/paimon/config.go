@@ -74,7 +74,7 @@ func (a *Address) Validate() []plugins.Finding {
 type ReaderConfig struct {
 	Address
 	Column        jsonsetting.Strings `json:"column" type:"string or list of strings" doc:"The columns to read. Default: all."`
-	Snapshot      jsonsetting.Text    `json:"snapshot" type:"string or number" doc:"The id of a snapshot, or a tag. Default: the latest snapshot."`
+	Snapshot      jsonsetting.Text    `json:"snapshot" type:"string or number or boolean" doc:"The id of a snapshot, or a tag. Default: the latest snapshot."`
 	TruncateNanos bool                `json:"truncateNanos" level:"advanced" doc:"Cuts times to microseconds. Otherwise rows with nanoseconds are dirty."`
 }
 

@@ -87,8 +87,8 @@ func (w *writer) checkStreamingJobs(ctx context.Context, v *view, added []entry)
 	for _, user := range slices.Sorted(maps.Keys(jobs)) {
 		if job := jobs[user]; slices.ContainsFunc(job.Partitions, func(p []byte) bool { return isWritten[string(p)] }) {
 			return fault.Fatal(plugins.ReasonChanged,
-				remedy.Hint("this run has changed nothing. Stop that job; you can start it again after the run. Then start a new run with %s",
-					remedy.Writer("onlyWriter", "true")),
+				remedy.Hint("stop that job, and %s with %s. You can start the job again after that run",
+					remedy.NewRun, remedy.Writer("onlyWriter", "true")),
 				"a streaming job of Paimon (commit user %.50q) wrote to the same partition of %s at %s. If it still runs, it does not see "+
 					"weft's rows, and its later changes of their keys can be lost",
 				user, w.subject(), time.UnixMilli(job.Time).UTC().Format(time.RFC3339))

@@ -102,3 +102,13 @@ func TestDirtyRowsOfAFileAreExplainedByTheOwnersTable(t *testing.T) {
 	}
 	u.Says(0, `column "amount" is text`, "copy", file, target.URL()+"/new")
 }
+
+func TestHintOfAnUpsertIntoATableWithoutAKeyWorks(t *testing.T) {
+	n := newNights(t)
+	file := n.put("a.csv", "id,name\n1,a\n")
+	n.copies(file, 0, "")
+	n.copies(file, 2, "give the table a primary key or a unique index", "--upsert", "--key=id")
+	n.Exec("CREATE UNIQUE INDEX by_id ON t (id)")
+	n.copies(n.put("b.csv", "id,name\n1,b\n2,c\n"), 0, "", "--upsert", "--key=id")
+	n.Expect(allIDs, "1", "2")
+}
