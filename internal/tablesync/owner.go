@@ -48,6 +48,12 @@ func (p *Planner) checkOwner(ctx context.Context) (err error) {
 	defer func() { err = p.askAboutRows(ctx, err) }()
 	r := p.record.record
 	isKnown := p.record.exists || p.record.stored.IsCreated
+	if p.Settings.TakeOver && !isKnown && p.info().ListFiles != nil {
+		// Only the record of a copy has the number of rows in files, which the guard against mass deletes needs.
+		if err := p.findCopy(ctx); plugins.ReasonOf(err) != plugins.ReasonForeignRows {
+			return err
+		}
+	}
 	if p.Settings.TakeOver || isKnown && !r.IsCopy && p.isOwnSource(r) {
 		return nil
 	}
