@@ -45,7 +45,7 @@ func testFaults(t *testing.T, s *schema, _ bool) {
 		"where of no column":     {`{"table": "f", "where": "idd = 1"}`, plugins.Fatal, plugins.ReasonNotFound, "idd"},
 		"customSql is none":      {`{"customSql": "DELETE FROM f"}`, plugins.Fatal, plugins.ReasonConfig, "no rows"},
 		"session is no SQL":      {`{"table": "f", "session": ["SET nonsense = 1"]}`, plugins.Fatal, plugins.ReasonConfig, "nonsense"},
-		"TLS with no trust":      {`{"table": "f", "tls": {"mode": "verify-full"}}`, plugins.Permanent, plugins.ReasonUnknown, "certificate"},
+		"TLS with no trust":      {`{"table": "f", "tls": {"mode": "verify-full"}}`, plugins.Permanent, plugins.ReasonUnknown, "in the setting tls."},
 		"no CA file":             {`{"table": "f", "tls": {"mode": "verify-ca", "ca": "/nowhere.pem"}}`, plugins.Fatal, plugins.ReasonConfig, "/nowhere.pem"},
 	} {
 		if name == "TLS with no trust" && s.isMySQL57() { // it has no certificate

@@ -2,6 +2,7 @@ package sqlconn
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -76,6 +77,10 @@ func NetworkErrorClass(err error, closed ...error) ErrorClass {
 	switch {
 	case errors.As(err, &dns) && dns.IsNotFound:
 		return ErrorClass{plugins.Permanent, plugins.ReasonUnreachable, "no such host: check the name in the URL"}
+	case errors.As(err, new(x509.UnknownAuthorityError)):
+		return ErrorClass{plugins.Permanent, plugins.ReasonUnknown, "name the authority that has signed the server's certificate in the setting tls.ca"}
+	case errors.As(err, new(x509.HostnameError)):
+		return ErrorClass{plugins.Permanent, plugins.ReasonUnknown, "connect by a name that the server's certificate has, or give that name in the setting tls.serverName"}
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return ErrorClass{plugins.Transient, plugins.ReasonUnreachable, "check that the server is running and listens on this port"}
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded), errors.As(err, &network) && network.Timeout():

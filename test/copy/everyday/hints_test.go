@@ -124,3 +124,23 @@ func TestCommandInAHintRunsIfThePasswordIsTheNameOfTheUser(t *testing.T) {
 	inShell(t, home, 0, sync)
 	target.Expect("SELECT id FROM t", "1")
 }
+
+func TestHintForATableThatCannotBeSwappedWorks(t *testing.T) {
+	target := dbrig.NewMariaDB(t).Exec("CREATE TABLE t (id int)", "INSERT INTO t VALUES (7)", "CREATE TRIGGER twice BEFORE INSERT ON t FOR EACH ROW SET NEW.id = 2 * NEW.id")
+	home, command := t.TempDir(), `printf 'id\n1\n' >a.csv && weft copy a.csv `+target.URL()+"/t --replace "
+	hint := regexp.MustCompile(`with (--writer mode=direct) and (--writer '.*')\.`).FindStringSubmatch(inShell(t, home, 2, command))
+	if hint == nil {
+		t.Fatal("the refusal has no flags")
+	}
+	inShell(t, home, 0, command+hint[1]+" "+hint[2])
+	target.Expect("SELECT id FROM t", "2")
+}
+
+func TestTakeOverOfCopiedFilesIsGuardedAgainstAMassDelete(t *testing.T) {
+	home := t.TempDir()
+	inShell(t, home, 0, "(echo id; seq 2000) >a.csv && weft copy a.csv ./out/")
+	if out := inShell(t, home, 1, "(echo id; seq 10) >a.csv && weft sync a.csv ./out/ --take-over"); !strings.Contains(out, "--allow-mass-delete") {
+		t.Errorf("want the refusal of a mass delete:\n%s", out)
+	}
+	inShell(t, home, 0, "weft sync a.csv ./out/ --take-over --allow-mass-delete")
+}
