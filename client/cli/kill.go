@@ -36,7 +36,7 @@ into a table or an index stay there. weft resume RUN continues after the accepte
 			if err != nil {
 				return err
 			}
-			return e.reportEnd(cmd.Context(), result, false)
+			return e.reportEnd(cmd.Context(), run, result, false)
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason to show on the cluster and in the result of the run")

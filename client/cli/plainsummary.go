@@ -19,17 +19,22 @@ func (e *env) isPlain(w io.Writer) bool { return !e.verbose && isTerminal(w) }
 
 // plainSummary is the summary for a terminal. Sentences take the place of the lines with the usual counts. All other lines
 // of writeSummary report something special, and stay.
-func plainSummary(r *job.Result) string {
+func plainSummary(r *job.Result, j plainJob) string {
 	var full strings.Builder
 	_ = writeSummary(&full, r) // into memory
 	state, rest, _ := strings.Cut(full.String(), "\n")
 	text, replaced := state+"\n", []string{"bytes", "speed", "splits", "verify"}
+	if hasOnlyCause(r) {
+		return text + "Stopped before reading a row" + j.from() + ".\n" + j.rerunLine()
+	}
 	if r.Rounds == nil && r.Uncounted == "" {
-		text += countSentences(r)
+		text += countSentences(r, j.from())
 		replaced = append(replaced, "rows", "changes")
 		if r.State == job.StateSucceeded && (len(r.Tables) > 0 || len(r.Outputs) == 1) {
 			replaced = append(replaced, "tables", "output")
 		}
+	} else if j.source != "" {
+		text += "The source is " + j.source + ".\n"
 	}
 	if r.Guarantee != string(plugins.AtLeastOnce) { // only that one lets a retry repeat rows
 		replaced = append(replaced, "guarantee")
@@ -37,6 +42,7 @@ func plainSummary(r *job.Result) string {
 	if r.State == job.StateSucceeded && r.Uncounted == "" {
 		text += verifiedSentence(r)
 	}
+	text += j.rerunLine()
 	labelled, lists, hasLists := strings.Cut(rest, "\n\n") // the list of tables begins with names, not with labels
 	for line := range strings.Lines(labelled) {
 		if label, _, _ := strings.Cut(line, " "); !slices.Contains(replaced, label) {
@@ -50,25 +56,25 @@ func plainSummary(r *job.Result) string {
 }
 
 // countSentences say what a run has done with the rows.
-func countSentences(r *job.Result) (text string) {
+func countSentences(r *job.Result, from string) (text string) {
 	target := ""
 	if len(r.Tables) > 0 {
 		target = " to " + phrase.Plural(len(r.Tables), "table")
 	} else if len(r.Outputs) == 1 && isStdout(r.Outputs[0]) {
 		target = " to standard output"
 	} else if len(r.Outputs) == 1 {
-		target = " to " + escapeLineFeeds(r.Outputs[0])
+		target = " to " + escapeLineFeeds(fromWorkingFolder(r.Outputs[0]))
 	}
 	switch c := r.Changes; {
 	case r.State != job.StateSucceeded: // its written rows may never become visible
-		text = fmt.Sprintf("Stopped after reading %s.\n", rowCount(r.RowsRead))
+		text = fmt.Sprintf("Stopped after reading %s%s.\n", rowCount(r.RowsRead), from)
 	case c == nil:
-		text = fmt.Sprintf("Copied %s%s.\n", rowCount(r.RowsWritten), target)
+		text = fmt.Sprintf("Copied %s%s.\n", rowCount(r.RowsWritten), from+target)
 	case c.Inserted+c.Updated+c.Deleted == 0:
-		text = fmt.Sprintf("Synced%s: no changes, %s read.\n", target, rowCount(r.RowsRead))
+		text = fmt.Sprintf("Synced%s: no changes, %s read.\n", from+target, rowCount(r.RowsRead))
 	default:
 		text = fmt.Sprintf("Synced%s: %s inserted, %s updated, %s deleted, %s unchanged.\n",
-			target, rowCount(c.Inserted), withCommas(c.Updated), withCommas(c.Deleted), withCommas(c.Unchanged))
+			from+target, rowCount(c.Inserted), withCommas(c.Updated), withCommas(c.Deleted), withCommas(c.Unchanged))
 	}
 	if r.RowsFiltered > 0 {
 		text += fmt.Sprintf("Filtered out %s.\n", rowCount(r.RowsFiltered))

@@ -38,7 +38,8 @@ func TestTerminalGetsPlainTexts(t *testing.T) {
 	dir := t.TempDir()
 	source, target := write(t, filepath.Join(dir, "orders.csv"), lookedAt), "sqlite:"+filepath.Join(dir, "shop.db")+"/orders"
 	sync := []string{"sync", source, target, "--key", "id", "--progress", "none"}
-	for _, want := range []string{"Synced to orders: 3 rows inserted, 0 updated, 0 deleted, 0 unchanged.", "Synced to orders: no changes, 3 rows read."} {
+	for _, want := range []string{"3 rows inserted, 0 updated, 0 deleted, 0 unchanged.", "no changes, 3 rows read."} {
+		want = "Synced from " + source + " to orders: " + want + "\nA rerun is safe: it brings the target up to date."
 		if got := onTerminal(t, dir, sync...); !regexp.MustCompile(`^SUCCEEDED  \S+ in \S+\n` + regexp.QuoteMeta(want) + "\n$").MatchString(got) {
 			t.Errorf("got\n%s\nwant %s", got, want)
 		}
@@ -58,15 +59,15 @@ func TestPlainSummaryKeepsWhatIsSpecial(t *testing.T) {
 	r := &job.Result{RunID: "r", State: job.StateSucceeded, Guarantee: string(plugins.AtLeastOnce), Verify: "conserved", Outputs: []string{"a"}}
 	r.Counters = plugins.Counters{RowsRead: 1_002_006, RowsWritten: 1_002_003, RowsDirty: 1, RowsFiltered: 2}
 	const rest = "Filtered out 2 rows.\nRejected 1 row as dirty.\nguarantee  at-least-once\ndirty      weft dirty r\n"
-	if got, want := plainSummary(r), "SUCCEEDED  r in 0s\nCopied 1,002,003 rows to a.\n"+rest; got != want {
+	if got, want := plainSummary(r, plainJob{}), "SUCCEEDED  r in 0s\nCopied 1,002,003 rows to a.\n"+rest; got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 	r.State, r.Outputs = job.StateFailed, nil
-	if got, want := plainSummary(r), "FAILED  r in 0s\nStopped after reading 1,002,006 rows.\n"+rest; got != want {
+	if got, want := plainSummary(r, plainJob{}), "FAILED  r in 0s\nStopped after reading 1,002,006 rows.\n"+rest; got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 	r.Tables = []job.TableResult{{Table: "rows", State: job.StateFailed, Cause: "it is locked"}}
-	ran{stdout: plainSummary(r)}.want(t, 0, "tables     1: 1 failed\n", "\nrows   failed", "it is locked")
+	ran{stdout: plainSummary(r, plainJob{})}.want(t, 0, "tables     1: 1 failed\n", "\nrows   failed", "it is locked")
 }
 
 func TestPlainProgressLine(t *testing.T) {

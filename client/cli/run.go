@@ -98,5 +98,5 @@ func (e *env) follow(ctx context.Context, run *client.Run, f *followFlags) error
 	if e.lacksChanged != nil && result.State == job.StateSucceeded {
 		e.lacksChanged()
 	}
-	return e.reportEnd(ctx, result, f.failOnEmpty)
+	return e.reportEnd(ctx, run, result, f.failOnEmpty)
 }

@@ -218,7 +218,7 @@ func TestResultThatCannotBePrinted(t *testing.T) {
 	} {
 		var stderr bytes.Buffer
 		e := &env{mask: new(secretmask.Masker), stdout: fullDisk{}, stderr: &stderr}
-		err := e.reportEnd(t.Context(), &tt.result, false)
+		err := e.reportEnd(t.Context(), nil, &tt.result, false)
 		if err != nil {
 			stderr.WriteString(errcode.ReportOf(err).Hint)
 		}

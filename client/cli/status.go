@@ -54,14 +54,14 @@ The exit code is then that of the first of them that has failed.`,
 				if err != nil {
 					return err
 				}
-				return e.reportEnd(cmd.Context(), result, false)
+				return e.reportEnd(cmd.Context(), run, result, false)
 			}
 			status, err := run.Status(cmd.Context())
 			if err != nil {
 				return err
 			}
 			if status.Result != nil {
-				return e.reportEnd(cmd.Context(), status.Result, false)
+				return e.reportEnd(cmd.Context(), run, status.Result, false)
 			}
 			return e.print("status", status, func() string { return statusText(status) })
 		},

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/pick"
@@ -20,7 +21,7 @@ import (
 )
 
 // reportEnd prints how a run ended and returns its exit code.
-func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) error {
+func (e *env) reportEnd(ctx context.Context, run *client.Run, r *job.Result, failOnEmpty bool) error {
 	var sig signalError
 	code := "" // the error code of the cause; empty after a signal
 	switch {
@@ -39,7 +40,7 @@ func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) er
 	}
 	e.warn(r.Warnings...)
 	r.Warnings = e.warnings.List()
-	printErr := e.printResult(r) // print the cause even if this fails
+	printErr := e.printResult(ctx, run, r) // print the cause even if this fails
 	if r.Cause != "" {
 		report := errcode.ReportOfEnd(plugins.Permanent, r.Reason, r.Cause, r.Hint)
 		report.Code = cmp.Or(code, report.Code)
@@ -131,15 +132,15 @@ func (e *env) reportUnprinted(r *job.Result, err error) error {
 }
 
 // printResult prints a result to standard output.
-func (e *env) printResult(r *job.Result) error {
+func (e *env) printResult(ctx context.Context, run *client.Run, r *job.Result) error {
 	if e.output != "text" {
 		return e.printObject(r)
 	}
+	if e.isPlain(e.stdout) {
+		return e.printText("summary", plainSummary(r, e.describeJob(ctx, run, r)))
+	}
 	if hasOnlyCause(r) {
 		return e.printText("summary", fmt.Sprintf("%s  %s in %s\n", r.State, r.RunID, time.Duration(r.DurationMillis)*time.Millisecond))
-	}
-	if e.isPlain(e.stdout) {
-		return e.printText("summary", plainSummary(r))
 	}
 	return writeSummary(e.mask.Writer(e.stdout), r)
 }
