@@ -7,9 +7,11 @@
 //	console, sh, bash  weft's command line takes each weft command; make targets and scripts exist
 //	others             listed in otherLanguages; they must not hide a job or a command
 //
-// Further tests run the console blocks, and compare what they print. The short ones follow the READMEs, the first tutorial,
-// and the guides that need at most MariaDB and PostgreSQL. The long ones follow the tutorial with Hive and the other guides.
+// Further tests run the console blocks, and compare what they print. The short ones follow the READMEs, the chapters of the
+// guide, and the pages that need at most MariaDB and PostgreSQL. The long ones follow the tutorial with Hive and the other pages.
 //
+//   - The READMEs and the guide run on a terminal, and show its short summary. All other pages write into a file.
+//   - The chapters of the guide run in their order, in one shell. Their sh blocks are not run.
 //   - The first block of any page is run if it begins with "$ printf". It may need only the binary.
 //   - A json block is saved as a file if the text before it ends with "`NAME.json`:".
 //   - "..." stands for any lines, or within a line for any text. Times, ports and ids may differ.

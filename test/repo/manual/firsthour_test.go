@@ -29,38 +29,13 @@ func openEmptyTerminal(t *testing.T) *terminal {
 	return term
 }
 
-func TestFollowFirstTutorial(t *testing.T) {
-	term := openEmptyTerminal(t)
-	// The reader ends weft ui after it has printed its link.
-	term.hosts = strings.NewReplacer("weft ui\n", `coproc UI { exec weft ui 2>&1; }; head -n 3 <&"${UI[0]}"; kill $UI_PID; wait`)
-	term.followAll(t, readPage(t, "docs/tutorial.md").steps(t), nil)
-}
-
-// A reader keeps one terminal, so no chapter may meet the files of the one before.
-func TestFollowChaptersWithoutAServer(t *testing.T) {
-	term := openEmptyTerminal(t)
-	for _, name := range []string{"filter-select-rename", "look-at-data", "load-csv-and-excel"} {
-		term.followAll(t, readPage(t, "docs/how-to/"+name+".md").steps(t), nil)
-	}
-	term.must(t, `weft copy sqlite:shop.db/orders back.csv && grep -x '1,Miller,01067,1234.50,2026-03-01' back.csv`)
-}
-
-func TestFollowFailedRun(t *testing.T) {
-	openEmptyTerminal(t).followAll(t, readPage(t, "docs/how-to/failed-run.md").steps(t), nil)
-}
-
 func TestFollowAccept(t *testing.T) {
 	openEmptyTerminal(t).followAll(t, readPage(t, "docs/reference/accept.md").steps(t), nil)
 }
 
 func TestFollowPagesWithDatabases(t *testing.T) {
 	source := startSource(t)
-	testenv.Need(t, "PostgreSQL")
-	target, err := cluster.StartPostgres(t.Context(), cluster.PostgresOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { target.Close() })
+	target := startTarget(t)
 	if err := target.Exec(t.Context(), "", "CREATE USER etl PASSWORD '"+password+"'"); err != nil {
 		t.Fatal(err)
 	}
@@ -78,23 +53,13 @@ func TestFollowPagesWithDatabases(t *testing.T) {
 			if onCluster < 5 {
 				t.Fatalf("the examples for a cluster begin at step %d", onCluster)
 			}
-			open(t).followAll(t, steps[:onCluster], map[string]string{
+			term := open(t)
+			term.screen = openScreen(t)
+			term.followAll(t, steps[:onCluster], map[string]string{
 				"--by log": asRoot + ` -e "GRANT REPLICATION SLAVE, REPLICATION CLIENT, PROCESS ON *.* TO etl"`,
 			})
 		})
 	}
-	t.Run("migrate-a-database", func(t *testing.T) {
-		if err := target.Exec(t.Context(), "", "CREATE DATABASE shop OWNER etl"); err != nil {
-			t.Fatal(err)
-		}
-		host, port, _ := strings.Cut(target.Addr(), ":")
-		term := openShop(t, source, "@db2/", "@"+target.Addr()+"/", "psql -h db2", "PGPASSWORD="+password+" psql -h "+host+" -p "+port)
-		t.Cleanup(func() { term.paste(t, "weft kill follow; wait") })
-		term.followAll(t, readPage(t, "docs/how-to/migrate-a-database.md").steps(t), map[string]string{
-			"--by log":    asRoot + ` -e "GRANT REPLICATION SLAVE, REPLICATION CLIENT, PROCESS ON *.* TO etl"`,
-			"weft status": awaitStatus("follows the log"),
-		})
-	})
 	t.Run("move-into-an-applications-schema", func(t *testing.T) {
 		if err := target.Exec(t.Context(), "", "CREATE DATABASE application OWNER etl"); err != nil {
 			t.Fatal(err)
@@ -106,21 +71,13 @@ func TestFollowPagesWithDatabases(t *testing.T) {
 		term.must(t, asRoot+` shop -e "GRANT REPLICATION SLAVE, REPLICATION CLIENT, PROCESS ON *.* TO etl; `+plans+`"`)
 		term.must(t, "PGPASSWORD="+password+" psql -h "+host+" -p "+port+` -U etl application -c "`+plans+
 			`; CREATE TABLE orders (id serial PRIMARY KEY, customer text, amount numeric, created_at timestamptz)"`)
-		term.followAll(t, readPage(t, "docs/how-to/move-into-an-applications-schema.md").steps(t), map[string]string{"--prepare": awaitStatus("follows the log")})
-	})
-	t.Run("follow-a-log", func(t *testing.T) {
-		term := open(t)
-		t.Cleanup(func() { term.paste(t, "weft kill follow; wait") })
-		term.followAll(t, readPage(t, "docs/how-to/follow-a-log.md").steps(t), map[string]string{
-			"amount = 98": awaitStatus("streaming"),
-			"weft status": awaitStatus("follows the log.* 1 updated"),
-		})
+		term.followAll(t, readPage(t, "docs/how-to/move-into-an-applications-schema.md").steps(t), map[string]string{"--prepare": awaitStatus("follow", "follows the log")})
 	})
 }
 
-// awaitStatus returns a command that ends when the status of the run follow matches a pattern.
-func awaitStatus(pattern string) string {
-	return fmt.Sprintf(`timeout 120 sh -c 'until weft status follow 2>&1 | grep -q "%s"; do :; done'`, pattern)
+// awaitStatus returns a command that ends when the status of a run matches a pattern.
+func awaitStatus(run, pattern string) string {
+	return fmt.Sprintf(`timeout 120 sh -c 'until weft status %s 2>&1 | grep -q "%s"; do :; done'`, run, pattern)
 }
 
 // asRoot is how the pages call the client of the source.
@@ -139,13 +96,29 @@ func startSource(t *testing.T) *cluster.Database {
 	return source
 }
 
+func startTarget(t *testing.T) *cluster.Postgres {
+	t.Helper()
+	testenv.Need(t, "PostgreSQL")
+	target, err := cluster.StartPostgres(t.Context(), cluster.PostgresOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { target.Close() })
+	return target
+}
+
+// namesOfSource returns pairs of a text that names the server db1 in a page, and its replacement.
+func namesOfSource(source *cluster.Database) []string {
+	client := fmt.Sprintf("mariadb --no-defaults -h %s -P %d -u %s -p%s", source.Host, source.Port, cluster.DatabaseUser, cluster.DatabasePassword)
+	return []string{asRoot, client, "@db1/", "@" + source.Addr() + "/", " db1/", " " + source.Addr() + "/"}
+}
+
 // openShop starts a shell in which db1 is the source, with a new database shop and an account that may only read it.
 // hosts has further pairs of a text in the page and its replacement.
 func openShop(t *testing.T, source *cluster.Database, hosts ...string) *terminal {
 	t.Helper()
 	term := openEmptyTerminal(t)
-	client := fmt.Sprintf("mariadb --no-defaults -h %s -P %d -u %s -p%s", source.Host, source.Port, cluster.DatabaseUser, cluster.DatabasePassword)
-	term.hosts = strings.NewReplacer(append(hosts, asRoot, client, "@db1/", "@"+source.Addr()+"/")...)
+	term.hosts = strings.NewReplacer(append(hosts, namesOfSource(source)...)...)
 	term.must(t, asRoot+` -e "DROP DATABASE IF EXISTS shop; CREATE DATABASE shop; USE shop;
 		CREATE OR REPLACE USER etl IDENTIFIED BY '`+password+`'; GRANT SELECT ON shop.* TO etl;
 		CREATE TABLE orders (id BIGINT PRIMARY KEY, customer VARCHAR(40), amount DECIMAL(10,2), created_at DATETIME);

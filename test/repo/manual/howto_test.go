@@ -96,10 +96,6 @@ var howTos = []howTo{{
 	source: `devcluster mysql "SELECT * FROM shop.orders"`,
 	target: `devcluster hive "SELECT * FROM ods.all_orders"`,
 }, {
-	page:   "copy-a-database",
-	source: `devcluster mysql "SELECT * FROM shop.orders"`,
-	target: `psql -h pg1 -U weft shop -A -F ' ' -P footer=off -c "SELECT * FROM shop_orders"`,
-}, {
 	page:   "database-to-hive",
 	source: `devcluster mysql "SELECT *, '2026-03-02' FROM shop.orders"`,
 	target: `devcluster hive "SELECT * FROM ods.shop_orders WHERE dt = '2026-03-02'"`,
@@ -112,19 +108,19 @@ var withKerberos = howTo{
 }
 
 // onlyChecked are the how-to pages that need more than the servers of the demo.
-var onlyChecked = []string{"airflow", "oozie", "go-library", "web-ui", "team-server", "team-server.zh-CN", "search-index", "migrate-from-seatunnel",
-	"load-one-day", "migrate-from-datax-web"}
+var onlyChecked = []string{"airflow", "oozie", "go-library", "web-ui", "team-server.zh-CN", "search-index", "migrate-from-seatunnel",
+	"migrate-from-datax-web"}
 
 // withoutHadoop are the how-to pages that have a test of their own.
-var withoutHadoop = []string{"failed-run", "filter-select-rename", "follow-a-log", "iceberg", "load-csv-and-excel", "look-at-data", "migrate-a-database",
-	"move-into-an-applications-schema", "paimon"}
+var withoutHadoop = []string{"iceberg", "move-into-an-applications-schema", "paimon"}
 
 func TestEveryHowToIsFollowed(t *testing.T) {
 	for _, p := range pagePaths(t) {
 		name := strings.TrimSuffix(path.Base(p), ".md")
-		followed := slices.ContainsFunc(append(howTos, withKerberos), func(h howTo) bool { return h.page == name })
+		followed := slices.ContainsFunc(append(howTos, withKerberos), func(h howTo) bool { return h.page == name }) ||
+			slices.Contains(chapters(t), p)
 		if path.Dir(p) == "docs/how-to" && !followed && !slices.Contains(slices.Concat(withoutHadoop, onlyChecked), name) {
-			t.Errorf("%s is in none of howTos, withoutHadoop and onlyChecked", p)
+			t.Errorf("%s is in none of the guide, howTos, withoutHadoop and onlyChecked", p)
 		}
 	}
 }

@@ -57,13 +57,18 @@ func pagePaths(t *testing.T) []string {
 	return paths
 }
 
-func readPage(t *testing.T, path string) page {
+func readText(t *testing.T, path string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(root, path))
 	if err != nil {
 		t.Fatal(err)
 	}
-	blocks, err := parseBlocks(string(text))
+	return string(text)
+}
+
+func readPage(t *testing.T, path string) page {
+	t.Helper()
+	blocks, err := parseBlocks(readText(t, path))
 	if err != nil {
 		t.Fatalf("%s: %v", path, err)
 	}

@@ -22,6 +22,8 @@ type terminal struct {
 	codes *bufio.Reader
 	// hosts replaces the made-up servers of a page with real ones.
 	hosts *strings.Replacer
+	// screen is set if the commands run on a terminal device. Otherwise they write into a file.
+	screen *screen
 }
 
 // openTerminal starts a shell in the root of the repository, with more environment variables.
@@ -55,10 +57,17 @@ func (term *terminal) paste(t *testing.T, command string) (output string, code i
 	if err := os.WriteFile(in, []byte(term.hosts.Replace(command)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	fmt.Fprintf(term.keys, "source '%s' </dev/null >'%s' 2>&1; echo $?\n", in, out)
-	if _, err := fmt.Fscanln(term.codes, &code); err != nil {
-		t.Fatalf("the shell has ended in %s: %v", command, err)
+	run := func(input, output string) {
+		fmt.Fprintf(term.keys, "source '%s' <'%s' >'%s' 2>&1; echo $?\n", in, input, output)
+		if _, err := fmt.Fscanln(term.codes, &code); err != nil {
+			t.Fatalf("the shell has ended in %s: %v", command, err)
+		}
 	}
+	if s := term.screen; s != nil {
+		output = s.watch(t, func() { run(s.device.Name(), s.device.Name()) })
+		return output, code
+	}
+	run(os.DevNull, out)
 	text, err := os.ReadFile(out)
 	if err != nil {
 		t.Fatal(err)
