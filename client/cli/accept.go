@@ -28,7 +28,9 @@ The ledger of the target keeps the answer, so the unchanged command or schedule 
 on any machine. If only the state folder can keep it, the command says so. The answer
 holds for that table, column or day alone. A later danger, or a clearly greater one, is
 refused again. weft loads shows who has answered.`,
-		Example: "  weft accept orders-2026-03-01\n  weft accept shop-2026-03-01 delete --table orders",
+		Example: `  weft accept orders-2026-03-01
+  weft accept shop-2026-03-01 delete --table orders
+  weft accept shop-to-postgresql`,
 		GroupID: groupRun,
 		Args:    args(cobra.RangeArgs(1, 2)),
 		RunE: func(cmd *cobra.Command, list []string) error {

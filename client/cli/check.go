@@ -32,7 +32,8 @@ privileges, space, queue and container size suffice. It changes nothing.
 Each line begins with OK, NOTE, WARN or FAIL. All problems are reported at once. With
 many tables, those with a similar finding share a line; --table NAME shows all of one.`,
 		Example: `  weft check orders.json -p bizdate=20260301
-  weft check orders.json --connect`,
+  weft check orders.json --connect
+  weft check datax-job.json --dialect datax --strict`,
 		GroupID: groupJob,
 		Args:    oneArg(jobName),
 		RunE: func(cmd *cobra.Command, list []string) error {

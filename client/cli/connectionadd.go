@@ -35,7 +35,8 @@ func newConnectionAddCommand(e *env) *cobra.Command {
 		Long: `Adds a connection to ~/.weft/site.json. If the server wants a password, weft asks for it on
 a terminal, and keeps it in a file that only you can read.`,
 		Example: `  weft connections add shop mysql://etl@db1/shop
-  weft connections add dwh postgresql://etl@dwh/reports --password file:/etc/weft/dwh.pw --parameter tls.mode=verify-full`,
+  weft connections add dwh postgresql://etl@dwh/reports --password file:/etc/weft/dwh.pw --parameter tls.mode=verify-full
+  weft connections add crm mysql://etl@db2/crm --parameter ssh.host=bastion --no-test`,
 		Args: args(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, list []string) error {
 			edit, err := f.edit(list[0], list[1], e.stdin)

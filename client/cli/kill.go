@@ -24,7 +24,9 @@ The name of a job stands for its active run.
 
 A killed run does not commit, unless its commit had begun. Rows that it has written directly
 into a table or an index stay there. weft resume RUN continues after the accepted rows.`,
-		Example: "  weft kill orders-2026-03-01\n  weft kill application_1741000000000_0042 --reason 'wrong day'",
+		Example: `  weft kill orders-2026-03-01
+  weft kill application_1741000000000_0042 --reason 'wrong day'
+  weft kill shop-to-postgresql`,
 		GroupID: groupRun,
 		Args:    oneArg(runName),
 		RunE: func(cmd *cobra.Command, list []string) error {

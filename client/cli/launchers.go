@@ -44,7 +44,9 @@ func newDataXCommand(e *env) *cobra.Command {
 YARN or Kubernetes. All output goes to standard output, and ends with DataX's summary.
 
 The packages have a datax.py that calls this command. WEFT_DATAX_FLAGS adds flags to each call.`,
-		Example:            `  weft datax --jvm="-Xms1G -Xmx1G" -p "-Dbizdate=20260301" orders.json`,
+		Example: `  weft datax --jvm="-Xms1G -Xmx1G" -p "-Dbizdate=20260301" orders.json
+  weft datax orders.json
+  weft datax -p "-Dbizdate=20260301" orders.json --run-id orders-20260301`,
 		GroupID:            groupJob,
 		DisableFlagParsing: true, // the environment has further flags
 		RunE:               func(cmd *cobra.Command, list []string) error { return e.datax(cmd, list, &options, &f) },
@@ -106,7 +108,9 @@ It ignores the options that concern only Flink, and refuses savepoints and Flink
 
 A link to weft with the name flinkx or start-chunjun runs this command. WEFT_FLINKX_FLAGS adds
 flags to each call.`,
-		Example:            `  weft flinkx -mode yarnPer -job orders.json -queue etl -p bizdate=20260301`,
+		Example: `  weft flinkx -mode yarnPer -job orders.json -queue etl -p bizdate=20260301
+  weft flinkx -mode local -job orders.json
+  weft flinkx -mode yarnPer -job orders.json --run-id orders-20260301`,
 		GroupID:            groupJob,
 		DisableFlagParsing: true, // the options have one dash
 		RunE:               func(cmd *cobra.Command, list []string) error { return e.flinkx(cmd, list, &f) },

@@ -27,7 +27,9 @@ func newListCommand(e *env) *cobra.Command {
 		Long: `Lists the active runs of all users on the cluster, and your local ones, the newest first.
 With --all it also lists those that have ended, as long as the cluster remembers them or
 you have their run folder. On Kubernetes it lists one namespace, which QUEUE shows.`,
-		Example: "  weft list --all --user etl\n  weft list --state FAILED,KILLED -o json",
+		Example: `  weft list --all --user etl
+  weft list --state FAILED,KILLED -o json
+  weft list --cluster kubernetes`,
 		GroupID: groupRun,
 		Args:    args(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -22,7 +22,9 @@ The target itself records them, so the list has the runs of all machines.
 A second list says who has answered a refusal with weft accept.
 
 Give the job file, or SOURCE and TARGET as for weft copy.`,
-		Example: "  weft loads orders.json\n  weft loads orders.csv sqlite:shop.db/orders",
+		Example: `  weft loads orders.json
+  weft loads orders.csv sqlite:shop.db/orders
+  weft loads shop dwh --table orders -o json`,
 		GroupID: groupJob,
 		Args:    args(cobra.RangeArgs(1, 2)),
 		RunE: func(cmd *cobra.Command, list []string) error {

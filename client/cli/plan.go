@@ -30,7 +30,9 @@ nothing. If it prints FAIL, the exit code is not 0.
 
 With many tables it shows source, target and rows of each, all statements, and all
 that may be lost. --table NAME shows the whole plan of one table.`,
-		Example: "  weft plan orders.json -p bizdate=20260301",
+		Example: `  weft plan orders.json -p bizdate=20260301
+  weft plan shop.json --table orders
+  weft plan orders.json --from 1000 --until 2000`,
 		GroupID: groupJob,
 		Args:    oneArg(jobName),
 		RunE: func(cmd *cobra.Command, list []string) error {

@@ -17,9 +17,11 @@ import (
 
 func newPluginsCommand(e *env) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:     "plugins",
-		Short:   "Show what weft reads and writes, with settings and sample jobs",
-		Example: "  weft plugins list\n  weft plugins show mysql",
+		Use:   "plugins",
+		Short: "Show what weft reads and writes, with settings and sample jobs",
+		Example: `  weft plugins list
+  weft plugins show mysql
+  weft plugins show mysql --all`,
 		GroupID: groupJob,
 		Args:    args(cobra.NoArgs),
 		RunE:    func(*cobra.Command, []string) error { return e.listPlugins() },

@@ -39,7 +39,9 @@ removes what this run has written to its target, and nothing else.
 
 A run with many tables continues with those that have not succeeded, also with
 --from-scratch. --table limits --from-scratch and --accept-deleted to some of them.`,
-		Example: "  weft resume orders-2026-03-01\n  weft resume orders-2026-03-01 --error-limit 500",
+		Example: `  weft resume orders-2026-03-01
+  weft resume orders-2026-03-01 --error-limit 500
+  weft resume shop-2026-03-01 --table orders`,
 		GroupID: groupRun,
 		Args:    oneArg(runName),
 		RunE: func(cmd *cobra.Command, list []string) error {

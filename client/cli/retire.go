@@ -31,7 +31,9 @@ The rows and tables of the target stay. A later sync into them needs --take-over
 
 Give the name of the job, as weft list shows it. If its runs were cleaned or a password
 has changed, give the job file, or SOURCE and TARGET of the sync.`,
-		Example: "  weft retire shop-to-postgresql\n  weft retire shop.json --yes",
+		Example: `  weft retire shop-to-postgresql
+  weft retire shop.json --yes
+  weft retire shop dwh --by log`,
 		GroupID: groupJob,
 		Args:    args(cobra.RangeArgs(1, 2)),
 		RunE: func(cmd *cobra.Command, list []string) error {

@@ -32,7 +32,9 @@ on a cluster. The state of runs is kept in ~/.weft (--state-dir).
 With --run-id, a run that failed or was interrupted continues where it stopped. If
 it had succeeded, its result is printed again, unless --again KEY has a new KEY.
 --accept-changed takes a job that has changed since.`,
-		Example: "  weft run quickstart\n  weft run orders.json --run-id orders-2026-03-01",
+		Example: `  weft run quickstart
+  weft run orders.json --run-id orders-2026-03-01
+  weft run orders.json -p bizdate=20260301`,
 		GroupID: groupJob,
 		Args:    oneArg(jobName),
 		RunE: func(cmd *cobra.Command, list []string) error {

@@ -17,7 +17,9 @@ func newSlotsCommand(e *env) *cobra.Command {
 		Short: "List or remove the replication slots of PostgreSQL",
 		Long: `PostgreSQL keeps its WAL for each slot, until its disk is full. So remove the slot of a
 CDC job when you retire that job. The names of weft's own begin with weft_.`,
-		Example:           "  weft slots postgresql://etl@db1/shop\n  weft slots shop --drop weft_nightly_437dc39b",
+		Example: `  weft slots postgresql://etl@db1/shop
+  weft slots shop --drop weft_nightly_437dc39b
+  weft slots shop -o json`,
 		GroupID:           groupJob,
 		Args:              oneArg("source"),
 		ValidArgsFunction: e.completeConnections(1, cobra.ShellCompDirectiveNoFileComp),

@@ -31,7 +31,9 @@ not the run.
 
 With --table it shows some tables of a run with many tables, also while that is active.
 The exit code is then that of the first of them that has failed.`,
-		Example: "  weft status orders-2026-03-01\n  weft status application_1741000000000_0042 --watch -o json",
+		Example: `  weft status orders-2026-03-01
+  weft status application_1741000000000_0042 --watch -o json
+  weft status shop-to-postgresql --table orders`,
 		GroupID: groupRun,
 		Args:    oneArg(runName),
 		RunE: func(cmd *cobra.Command, list []string) error {

@@ -30,7 +30,9 @@ folder, which weft clean removes, and the hashes, which a job with "verify": "of
 does not keep.
 
 With many tables it compares all of them, and the exit code is 4 if one differs.`,
-		Example: "  weft verify orders-2026-03-01",
+		Example: `  weft verify orders-2026-03-01
+  weft verify shop-2026-03-01 --table orders
+  weft verify shop-to-hive -o json`,
 		GroupID: groupRun,
 		Args:    oneArg(runName),
 		RunE: func(cmd *cobra.Command, list []string) error {
