@@ -226,3 +226,34 @@ func TestDependenciesAreArguedFor(t *testing.T) {
 		t.Errorf("only %d direct dependencies found in go.mod", direct)
 	}
 }
+
+// The manual describes today's product. Only the page on upgrading and the pages for developers speak of old releases.
+func TestManualNamesNoOldRelease(t *testing.T) {
+	upgrading, err := os.ReadFile(root + "/docs/upgrading.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var old []string
+	for _, row := range regexp.MustCompile(`(?m)^\| (\d+\.\d+\.\d+) \| [0-9a-f]{8} \|`).FindAllStringSubmatch(string(upgrading), -1) {
+		old = append(old, regexp.QuoteMeta(row[1]))
+	}
+	if len(old) == 0 {
+		t.Fatal("docs/upgrading.md has no table of releases")
+	}
+	release := regexp.MustCompile(`(?i)\b(weft|release|before|since|in|of|by) (` + strings.Join(old, "|") + `)\b`)
+	for _, pattern := range []string{"README.md", "docs/*.md", "docs/how-to/*.md", "docs/reference/*.md", "plugins/*/*.md", "plugins/internal/*/*.md"} {
+		pages, err := filepath.Glob(root + "/" + pattern)
+		if err != nil || len(pages) == 0 {
+			t.Fatalf("no page matches %s: %v", pattern, err)
+		}
+		for _, page := range pages {
+			text, err := os.ReadFile(page)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if found := release.Find(text); found != nil && filepath.Base(page) != "upgrading.md" {
+				t.Errorf("%s says %q: move that to docs/upgrading.md", page, found)
+			}
+		}
+	}
+}
