@@ -81,7 +81,7 @@ func (s *tableSummary) add(index int, r *job.Result) {
 	sum.Add(r.Counters)
 	sum.Changes = sum.Changes.Plus(r.Changes)
 	for _, way := range r.Weaker {
-		sum.Weaker.Add(way.Code, t.Table)
+		sum.Weaker.AddWithMessage(way.Code, way.Message, t.Table)
 	}
 	sum.Divided += r.Divided
 	sum.RecentTables += r.RecentTables

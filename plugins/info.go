@@ -32,6 +32,8 @@ type SourceInfo struct {
 	// HasTypes says that the source stores the types of its columns, unlike a text file. A text such as 007 is then not
 	// written as a number. The source of a Definer always has types.
 	HasTypes bool
+	// Losses has the settings of this job with which the reader may miss, double or misread rows.
+	Losses []Loss
 
 	// Layouts is for a reader that can deliver one value in several columns, such as a field and its whole document. The
 	// engine refuses a job that hides only some of them. It calls Layouts after Describe on the same reader, with the
@@ -67,6 +69,15 @@ type SourceInfo struct {
 	OrderAdvice Advice
 }
 
+// Loss describes a setting with which a successful run promises less than usual. The result of the run lists it as a weaker
+// guarantee.
+type Loss struct {
+	// Code is for scripts, such as "no_wal". It must stay the same in later releases.
+	Code string
+	// Message names the setting, and says what may have been lost.
+	Message string
+}
+
 // NoBounds is SourceInfo.Bounds of a reader whose splits and positions have no values of rows.
 func NoBounds(Split) []string { return nil }
 
@@ -90,6 +101,8 @@ type TargetInfo struct {
 	Guarantee func() (level Guarantee, why string)
 	// Delivery says when rows become visible, when old ones are removed, and what a repeated row does.
 	Delivery Delivery
+	// Losses has the settings of this job with which the target may lose rows that it has accepted.
+	Losses []Loss
 	// WritesAtOnce says that rows may reach the target before the commit of the run.
 	//
 	// Deprecated: Use Delivery.

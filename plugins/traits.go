@@ -10,6 +10,8 @@ type Traits struct {
 	HasSubsets bool
 	// CopiesSchema says that createWith schema copies all objects between two databases of this system.
 	CopiesSchema bool
+	// SetsSessionZone says that its reader and its writer obey Setup.SessionZone.
+	SetsSessionZone bool
 	// SpellsSpecialValues says that its writer stores infinity and NaN as these words in a column of texts.
 	SpellsSpecialValues bool
 	// SpecialValuesOf names another plugin whose writer can store the special values that this reader delivers.

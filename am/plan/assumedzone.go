@@ -6,7 +6,6 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -19,7 +18,7 @@ const (
 
 // noteAssumedZone says that times without a zone become instants of UTC, which is the default. Only their application
 // knows the true zone. A target that has no type for such times gets no note.
-func noteAssumedZone(spec *job.Spec, plan *job.Plan) []plugins.Finding {
+func noteAssumedZone(spec *job.Spec, registry *plugins.Registry, plan *job.Plan) []plugins.Finding {
 	if spec.Setting.Zone != "UTC" || spec.Dialect != plugins.DialectNative || spec.FrontEnd() == remedy.Sqoop {
 		return nil
 	}
@@ -29,7 +28,7 @@ func noteAssumedZone(spec *job.Spec, plan *job.Plan) []plugins.Finding {
 			continue
 		}
 		isChosen := slices.ContainsFunc(plan.ChosenTypes, func(t plugins.ChosenType) bool { return t.SourceColumn == from.Name })
-		if isChosen || sessionzone.IsUsedBy(spec.Writer.Plugin) {
+		if isChosen || spec.WriterTraits(registry).SetsSessionZone {
 			note := plugins.Finding{Severity: plugins.Note, Reason: ReasonAssumedZone,
 				Text: fmt.Sprintf("times without a zone become instants, as in column %q, and weft takes them for UTC", from.Name)}
 			return []plugins.Finding{note.WithAdvice(remedy.Hint("%s names another zone", remedy.Setting("timezone", "ZONE")))}

@@ -24,7 +24,7 @@ func makeOrConvert(ctx context.Context, o Options) (*Result, error) {
 		made, err = makePlan(ctx, o)
 	}
 	if err == nil {
-		made.addFindings(noteAssumedZone(o.Spec, made.Plan))
+		made.addFindings(noteAssumedZone(o.Spec, o.Registry, made.Plan))
 	}
 	return made, err
 }

@@ -59,7 +59,7 @@ func makePlan(ctx context.Context, o Options) (*Result, error) {
 	if err := checkLimit(o); err != nil {
 		return nil, err
 	}
-	if err := checkSessionZone(o.Spec); err != nil {
+	if err := checkSessionZone(o.Spec, o.Registry); err != nil {
 		return nil, err
 	}
 	source, err := planSource(ctx, o)
@@ -88,14 +88,14 @@ func makePlan(ctx context.Context, o Options) (*Result, error) {
 }
 
 // checkSessionZone refuses the setting where it would have no effect.
-func checkSessionZone(spec *job.Spec) error {
+func checkSessionZone(spec *job.Spec, registry *plugins.Registry) error {
 	hint := remedy.Hint("remove %s", remedy.Setting(sessionzone.Key, spec.Setting.SessionZone))
 	switch {
 	case spec.Setting.SessionZone == "":
 		return nil
 	case spec.Dialect == plugins.DialectFlinkX || spec.Dialect == plugins.DialectDataX:
 		return fault.Fatal(plugins.ReasonConfig, hint, "the sessions of a FlinkX or DataX job have the time zone of their JDBC driver")
-	case !sessionzone.IsUsedBy(spec.Reader.Plugin) && !sessionzone.IsUsedBy(spec.Writer.Plugin):
+	case !spec.ReaderTraits(registry).SetsSessionZone && !spec.WriterTraits(registry).SetsSessionZone:
 		return fault.Fatal(plugins.ReasonConfig, hint, "weft sets the time zone of a session only in MySQL and PostgreSQL")
 	}
 	return nil

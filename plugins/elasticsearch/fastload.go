@@ -2,6 +2,8 @@ package elasticsearch
 
 import (
 	"context"
+
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // savedSettings is the key in the mapping's _meta under which the index itself keeps its
@@ -57,4 +59,12 @@ func metaOf(x *index) object { return membersOf(x.mapping.Get("_meta")) }
 func (w *writer) putSettings(ctx context.Context, x *index, settings any) error {
 	_, err := w.client.call(ctx, "change the settings of index "+x.name, "PUT", pathOf(x.name)+"/_settings", object{"index": settings})
 	return err
+}
+
+// losses is plugins.TargetInfo.Losses.
+func (w *writer) losses() []plugins.Loss {
+	if !w.config.FastLoad {
+		return nil
+	}
+	return []plugins.Loss{{Code: "fast_load", Message: "fastLoad has turned the replicas off, so a failed server may have lost documents"}}
 }

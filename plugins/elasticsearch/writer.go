@@ -224,5 +224,5 @@ func (w *writer) TargetInfo() plugins.TargetInfo {
 		Guarantee: w.Guarantee, Delivery: w.delivery(), IrreversibleRows: w.IrreversibleRows(),
 		Removal: w.Removal(), CountRemoved: w.CountRemoved, DeletedStore: w.DeletedStore,
 		FindRows: w.FindRows, HadRows: w.HadRows, Audit: w.Audit, Sync: w.syncInfo(), RestoreSettings: w.RestoreSettings,
-		SchemaChanges: w.changes}
+		SchemaChanges: w.changes, Losses: w.losses()}
 }

@@ -56,7 +56,7 @@ func (w *writer) Guarantee() (plugins.Guarantee, string) {
 		why = "rows are visible at once, and a repeated row adds a version with the same values"
 	}
 	if !w.config.WAL {
-		why += "; but walFlag is false, so a region server that dies loses rows"
+		why += "; but " + noWAL.Message
 	}
 	return plugins.EffectivelyOnce, why
 }
@@ -68,8 +68,18 @@ func (w *writer) TargetInfo() plugins.TargetInfo {
 		Target:    plugins.Target{Servers: strings.Fields(strings.ReplaceAll(quorum, ",", " ")), Name: name},
 		Resources: func() []plugins.Resource { return w.resources(name) },
 		Guarantee: w.Guarantee, Delivery: w.delivery(), FindRows: w.FindRows, Audit: w.Audit, Sync: w.syncInfo(),
-		Removal: w.Removal(), CountRemoved: w.CountRemoved, DeletedStore: w.DeletedStore, SchemaChanges: w.changes,
+		Removal: w.Removal(), CountRemoved: w.CountRemoved, DeletedStore: w.DeletedStore, SchemaChanges: w.changes, Losses: w.losses(),
 	}
+}
+
+var noWAL = plugins.Loss{Code: "no_wal", Message: "walFlag is false, so a region server that dies loses rows"}
+
+// losses is plugins.TargetInfo.Losses.
+func (w *writer) losses() []plugins.Loss {
+	if w.config.WAL {
+		return nil
+	}
+	return []plugins.Loss{noWAL}
 }
 
 // Check implements plugins.Checker. Map checks the columns, which may depend on those of the reader.

@@ -30,6 +30,6 @@ func Plugin() plugins.Plugin {
 		Source:          tableSource{},
 		Target:          targetOf,
 		Traits: plugins.Traits{IsSQLDatabase: true, SQLDialect: plugins.SQLOfMySQL, HasSubsets: true, CopiesSchema: true, SpellsSpecialValues: true,
-			PartValues: plugins.PartInRows},
+			SetsSessionZone: true, PartValues: plugins.PartInRows},
 	}
 }

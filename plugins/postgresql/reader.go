@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
@@ -288,6 +290,18 @@ func (r *Reader) connect(ctx context.Context, endpoint int) (*session, error) {
 	}
 	r.sessions[endpoint] = s
 	return s, nil
+}
+
+// rowSecurityOn matches a statement that lets a policy hide rows again; see readSetup.
+var rowSecurityOn = lazyregexp.New(`(?i)\brow_security\W+(to\W+)?(on|true|yes|1|default)\b|\breset\s+row_security\b`)
+
+// SourceInfo implements plugins.SourceDescriber.
+func (r *Reader) SourceInfo() plugins.SourceInfo {
+	info := r.Reader.SourceInfo()
+	if slices.ContainsFunc(r.config.Session, rowSecurityOn().MatchString) {
+		info.Losses = []plugins.Loss{{Code: "row_security", Message: "row_security is on, so only the rows that the account sees were read"}}
+	}
+	return info
 }
 
 // sessionSetup returns the first statements of a connection.

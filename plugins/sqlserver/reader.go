@@ -28,6 +28,15 @@ type reader struct {
 	options ReadOptions
 }
 
+// SourceInfo implements plugins.SourceDescriber.
+func (r *reader) SourceInfo() plugins.SourceInfo {
+	info := r.Reader.SourceInfo()
+	if r.options.WithNoLock {
+		info.Losses = []plugins.Loss{{Code: "no_lock", Message: "withNoLock reads uncommitted rows, and may miss or double rows that others write"}}
+	}
+	return info
+}
+
 // describeResult says what columns a query gives, without running it.
 func describeResult(ctx context.Context, c *sql.Conn, query string) ([]plugins.Column, error) {
 	result, err := c.QueryContext(ctx, "EXEC sys.sp_describe_first_result_set @p1", query)

@@ -1,45 +1,18 @@
 package tablerun
 
 import (
-	"encoding/json"
-
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
-)
-
-// lossySettings are the settings of plugins that allow a loss.
-type lossySettings struct {
-	WithNoLock json.RawMessage `json:"withNoLock"`
-	Session    json.RawMessage `json:"session"`
-	FastLoad   json.RawMessage `json:"fastLoad"`
-	WAL        json.RawMessage `json:"walFlag"`
-}
-
-// lossySettingsOf returns none if the side has another plugin.
-func lossySettingsOf(side job.Side, plugin string) (s lossySettings) {
-	if side.Plugin == plugin {
-		_ = json.Unmarshal(side.Config, &s) // the plugin has decoded them already
-	}
-	return s
-}
-
-// Jobs of other tools may write a boolean as a text.
-var (
-	trueValue   = lazyregexp.New(`(?i)^"?true"?$`)
-	falseValue  = lazyregexp.New(`(?i)^"?false"?$`)
-	rowSecurity = lazyregexp.New(`(?i)\brow_security\W+(to\W+)?(on|true|yes|1|default)\b|\breset\s+row_security\b`)
 )
 
 // weakerSettings lists the settings that have allowed a loss in the run of a table.
 func weakerSettings(spec *job.Spec, registry *plugins.Registry, changes *plugins.Changes) (ways weaker.List) {
 	ways.AddIf(spec.Setting.Consistency == plugins.ConsistencyNone, weaker.NoConsistency)
-	ways.AddIf(trueValue().Match(lossySettingsOf(spec.Reader, "sqlserver").WithNoLock), weaker.NoLock)
-	ways.AddIf(rowSecurity().Match(lossySettingsOf(spec.Reader, "postgresql").Session), weaker.RowSecurity)
-	ways.AddIf(trueValue().Match(lossySettingsOf(spec.Writer, "elasticsearch").FastLoad), weaker.FastLoad)
-	ways.AddIf(falseValue().Match(lossySettingsOf(spec.Writer, "hbase").WAL), weaker.NoWAL)
+	for _, loss := range lossesOf(spec, registry) {
+		ways.AddWithMessage(weaker.Code(loss.Code), loss.Message, "")
+	}
 	ways.AddIf(spec.AcceptDeleted, weaker.AcceptDeleted)
 	ways.AddIf(spec.Setting.MergeDuplicateKeys && changes == nil, weaker.MergedKeys) // a sync ignores it
 	if changes != nil && changes.Updated+changes.Deleted > 0 {
@@ -48,4 +21,17 @@ func weakerSettings(spec *job.Spec, registry *plugins.Registry, changes *plugins
 		ways.AddIf(settings.AllowMassDelete && changes.Deleted > 0, weaker.MassDelete)
 	}
 	return ways
+}
+
+// lossesOf asks the reader and the writer for their settings that allow a loss. It does no I/O.
+func lossesOf(spec *job.Spec, registry *plugins.Registry) (losses []plugins.Loss) {
+	if reader, err := spec.NewReader(registry, "check", nil, nil); err == nil { // the run has made one before
+		losses = append(losses, plugins.SourceInfoOf(reader).Losses...)
+		_ = reader.Close() // it has opened nothing
+	}
+	_ = spec.WithWriter(registry, "check", nil, func(writer plugins.Writer) error { // the run has made one before
+		losses = append(losses, plugins.TargetInfoOf(writer).Losses...)
+		return nil
+	})
+	return losses
 }

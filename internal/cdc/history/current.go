@@ -83,6 +83,7 @@ func (c *Current) SourceInfo() plugins.SourceInfo {
 	info.HasTypes = true // Describe refuses text files
 	info.Layouts = own.Layouts
 	info.ForgetsRows = own.ForgetsRows
+	info.Losses = own.Losses
 	if own.Locations == nil {
 		return info
 	}

@@ -9,7 +9,7 @@ import (
 // Code names one way. The codes are part of the output, so they never change.
 type Code string
 
-// The ways. Message explains each.
+// The ways that the engine knows. Message explains each. A plugin adds its own as a plugins.Loss.
 const (
 	DirtyRows      Code = "dirty_rows"
 	RecentRows     Code = "recent_rows"
@@ -17,8 +17,6 @@ const (
 	SnapshotLost   Code = "snapshot_lost"
 	Moments        Code = "moments"
 	NoConsistency  Code = "no_consistency"
-	NoLock         Code = "no_lock"
-	RowSecurity    Code = "row_security"
 	MergedKeys     Code = "merged_keys"
 	UnsearchedKeys Code = "unsearched_keys"
 	TakeOver       Code = "take_over"
@@ -30,8 +28,6 @@ const (
 	RewrittenRows  Code = "rewritten_rows"
 	WaitingRows    Code = "waiting_rows"
 	Gap            Code = "gap"
-	FastLoad       Code = "fast_load"
-	NoWAL          Code = "no_wal"
 )
 
 var messages = map[Code]string{
@@ -41,8 +37,6 @@ var messages = map[Code]string{
 	SnapshotLost:   "the snapshot was lost, so some rows were read as of a later moment",
 	Moments:        "the splits could not share one snapshot, so they may show different moments of the source",
 	NoConsistency:  "consistency is none, so each query has seen the source at its own moment",
-	NoLock:         "withNoLock reads uncommitted rows, and may miss or double rows that others write",
-	RowSecurity:    "row_security is on, so only the rows that the account sees were read",
 	MergedKeys:     "mergeDuplicateKeys keeps any one of several rows with one key",
 	UnsearchedKeys: "weft could not rule out that different rows have one key, of which the target keeps only one",
 	TakeOver:       "the sync has taken the target over, so it may have changed or deleted rows of another source",
@@ -54,8 +48,6 @@ var messages = map[Code]string{
 	RewrittenRows:  "the look-back could not tell all old rows from late ones, so it may have undone deletes and edits in the target",
 	WaitingRows:    "rows whose increasing column is NULL were left out, until they get a time above the position",
 	Gap:            "the run has passed a gap in the changes of its source",
-	FastLoad:       "fastLoad has turned the replicas off, so a failed server may have lost documents",
-	NoWAL:          "walFlag is false, so a region server that dies loses rows",
 }
 
 // Message says what the run does not promise.
@@ -99,11 +91,14 @@ const maxTables = 100
 type List []Way
 
 // Add notes a way. table may be empty.
-func (l *List) Add(c Code, table string) {
+func (l *List) Add(c Code, table string) { l.AddWithMessage(c, c.Message(), table) }
+
+// AddWithMessage is Add for a code that may come from a plugin.
+func (l *List) AddWithMessage(c Code, message, table string) {
 	i := slices.IndexFunc(*l, func(w Way) bool { return w.Code == c })
 	if i < 0 {
 		i = len(*l)
-		*l = append(*l, Way{Code: c, Message: c.Message()})
+		*l = append(*l, Way{Code: c, Message: message})
 	}
 	way := &(*l)[i]
 	if table != "" && len(way.Tables) < maxTables && !slices.Contains(way.Tables, table) {
@@ -122,7 +117,7 @@ func (l *List) AddIf(applies bool, c Code) {
 // AddAll notes the ways of another list.
 func (l *List) AddAll(other List) {
 	for _, way := range other {
-		l.Add(way.Code, "")
+		l.AddWithMessage(way.Code, way.Message, "")
 		for _, table := range way.Tables {
 			l.Add(way.Code, table)
 		}

@@ -55,6 +55,9 @@ func guessesOfDelivery(file ast.Node) (found []ast.Node) {
 	return found
 }
 
+// doctorOfSite checks the servers of a site, and names them in its report.
+const doctorOfSite = "internal/backend/doctor.go"
+
 // A plugin in another module is in no list of names.
 func TestEngineKnowsNoPluginByName(t *testing.T) {
 	var names []string
@@ -62,36 +65,23 @@ func TestEngineKnowsNoPluginByName(t *testing.T) {
 		names = append(names, p.Name)
 	}
 	for _, f := range parsed(t) {
-		if isIn(f, engineFolders...) {
+		if isIn(f, engineFolders...) && f.Path != doctorOfSite {
 			for _, n := range usesOfNames(f.Syntax, names) {
-				t.Errorf("%s:%d: this asks for the name of a plugin: add a field to plugins.Traits", f.Path, f.Line(n.Pos()))
+				t.Errorf("%s:%d: this names a plugin: add a field to plugins.Traits, SourceInfo or TargetInfo", f.Path, f.Line(n.Pos()))
 			}
 		}
 	}
 }
 
-// usesOfNames finds comparisons with the names, and lists that have nothing else. hdfs and stream are also a scheme and a verb.
+// usesOfNames finds each text that is one of the names, wherever it stands. hdfs, stream and null are also a scheme, a verb
+// and a value.
 func usesOfNames(file ast.Node, names []string) (found []ast.Node) {
-	isName := func(e ast.Expr) bool {
-		literal, isLiteral := e.(*ast.BasicLit)
-		if !isLiteral {
-			return false
-		}
-		text, _ := strconv.Unquote(literal.Value) // a number is no name
-		return slices.Contains(names, text) && !slices.Contains([]string{"hdfs", "stream", "null"}, text)
-	}
 	ast.Inspect(file, func(n ast.Node) bool {
-		var has bool
-		switch n := n.(type) {
-		case *ast.BinaryExpr:
-			has = (n.Op == token.EQL || n.Op == token.NEQ) && (isName(n.X) || isName(n.Y))
-		case *ast.CaseClause:
-			has = slices.ContainsFunc(n.List, isName)
-		case *ast.CompositeLit:
-			has = len(n.Elts) > 0 && !slices.ContainsFunc(n.Elts, func(e ast.Expr) bool { return !isName(e) })
-		}
-		if has {
-			found = append(found, n)
+		if literal, isLiteral := n.(*ast.BasicLit); isLiteral {
+			text, _ := strconv.Unquote(literal.Value) // a number is no name
+			if slices.Contains(names, text) && !slices.Contains([]string{"hdfs", "stream", "null"}, text) {
+				found = append(found, n)
+			}
 		}
 		return true
 	})
@@ -100,7 +90,8 @@ func usesOfNames(file ast.Node, names []string) (found []ast.Node) {
 
 func TestRulesOfDeliveryFindTheirFaults(t *testing.T) {
 	for _, code := range []string{`info.WritesAtOnce`, `info.IrreversibleRows != ""`, `info.CheckCommit == nil`, `level == plugins.EffectivelyOnce`,
-		`s.Plugin == "hive"`, `[]string{"mysql", "hive"}`} {
+		`s.Plugin == "hive"`, `[]string{"mysql", "other"}`, `settingsOf(spec.Writer, "hive")`, `map[string]bool{"hive": true}`,
+		`func() { const system = "mysql" }`} {
 		e, err := parser.ParseExpr(code)
 		if err != nil || len(guessesOfDelivery(e))+len(usesOfNames(e, []string{"hive", "mysql"})) != 1 {
 			t.Errorf("%s is not found once: %v", code, err)
