@@ -48,21 +48,20 @@ func (d *Dispatcher) describe(file string, s *scheduler.Schedule) (_ scheduler.F
 	if err != nil {
 		return scheduler.Facts{}, false
 	}
-	return scheduler.Facts{IgnoresDate: !j.UsesClock(), HasWindow: j.UsesPreviousStart(), IsStaging: d.isStaging(file, s, j),
-		Digest: d.digestOf(file, s), Connections: ConnectionsOf(j.Spec())}, true
+	facts := scheduler.Facts{IgnoresDate: !j.UsesClock(), HasWindow: j.UsesPreviousStart(), Connections: ConnectionsOf(j.Spec())}
+	if other, err := d.load(file, s, anyRun()); err == nil {
+		facts.IsStaging, facts.Digest = d.isStaging(j, other), digestOf(other)
+	}
+	return facts, true
 }
 
 // isStaging returns scheduler.Facts.IsStaging. It compares the job of today with that of another date.
-func (d *Dispatcher) isStaging(file string, s *scheduler.Schedule, today *client.Job) bool {
+func (d *Dispatcher) isStaging(today, other *client.Job) bool {
 	spec := (*job.Spec)(today.Spec())
 	if spec.HasTables() {
 		return false
 	}
 	if removal, err := spec.Removal(d.o.Registry); err != nil || removal.Extent != plugins.RemovesAll {
-		return false
-	}
-	other, err := d.load(file, s, anyRun())
-	if err != nil {
 		return false
 	}
 	reads, writes := spec.LoadSettings()

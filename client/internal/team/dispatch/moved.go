@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
@@ -23,12 +24,17 @@ import (
 // A file that was moved with mv or git would begin again at its loadedUntil, with new run ids. So a new job file gets the
 // state of a missing one that has read and written the same.
 
-// digestOf returns scheduler.Facts.Digest; "" if the job does not load.
-func (d *Dispatcher) digestOf(file string, s *scheduler.Schedule) string {
+// digestOfFile returns scheduler.Facts.Digest; "" if the job does not load.
+func (d *Dispatcher) digestOfFile(file string, s *scheduler.Schedule) string {
 	j, err := d.load(file, s, anyRun())
 	if err != nil {
 		return ""
 	}
+	return digestOf(j)
+}
+
+// digestOf returns scheduler.Facts.Digest for a job that was loaded with anyRun.
+func digestOf(j *client.Job) string {
 	spec := (*job.Spec)(j.Spec())
 	reads, writes := spec.LoadSettings()
 	rules, _ := json.Marshal(spec.Rules) // they come from JSON
@@ -52,7 +58,7 @@ func (d *Dispatcher) followMoves(stored map[string]*scheduler.Schedule) (map[str
 			break
 		}
 		_ = d.o.Client.ReloadConnections() // the old ones stay, and the page of connections shows the error
-		digest, own := d.digestOf(file, s), d.Job(file)
+		digest, own := d.digestOfFile(file, s), d.Job(file)
 		i := slices.IndexFunc(missing, func(j *scheduler.Job) bool { return j.Digest == digest })
 		if i < 0 || own.Digest == digest && own.PlannedUntil.After(missing[i].PlannedUntil) {
 			continue

@@ -8,7 +8,7 @@ import (
 // A job with Schedule.After has planned times like any other job. Each of its runs waits until the parents have loaded the
 // same date. That follows from the runs of the parents, so nothing else is stored, and a crash loses no trigger.
 
-// Wait is a parent that holds a run back.
+// Wait is a job that holds a run back. It is a parent, unless IsChild is set.
 type Wait struct {
 	// File is the job file of the parent. Planned is the planned time of its missing run; zero if it has no schedule.
 	File    string
@@ -18,24 +18,24 @@ type Wait struct {
 	IsChild bool
 }
 
-// Reason says why the run of a parent is missing.
+// Reason says why the run of the awaited job is missing.
 type Reason string
 
-// The reasons. Only ParentIsComing ends without a person.
+// The reasons. Only AwaitedIsComing ends without a person.
 const (
-	ParentIsComing Reason = "coming"
-	// ParentHasFailed also stands for a run that was killed or cancelled.
-	ParentHasFailed Reason = "failed"
-	ParentIsPaused  Reason = "paused"
-	// ParentIsHeld says that the parent waits for a job which needs a person.
-	ParentIsHeld Reason = "held"
-	// ParentHasNoRun says that the parent has no schedule, or that its schedule has begun after that time.
-	ParentHasNoRun Reason = "missing"
+	AwaitedIsComing Reason = "coming"
+	// AwaitedHasFailed also stands for a run that was killed or cancelled.
+	AwaitedHasFailed Reason = "failed"
+	AwaitedIsPaused  Reason = "paused"
+	// AwaitedIsHeld says that the job waits for a job which needs a person.
+	AwaitedIsHeld Reason = "held"
+	// AwaitedHasNoRun says that the job has no schedule, or that its schedule has begun after that time.
+	AwaitedHasNoRun Reason = "missing"
 )
 
 // NeedsPerson reports whether a run waits for a parent that does not go on by itself.
 func (r *Run) NeedsPerson() bool {
-	return slices.ContainsFunc(r.Waits, func(w Wait) bool { return w.Reason != ParentIsComing })
+	return slices.ContainsFunc(r.Waits, func(w Wait) bool { return w.Reason != AwaitedIsComing })
 }
 
 // Waits returns the parents that hold runs of the job back. Each appears once for each reason, with the first run that it holds.
@@ -107,7 +107,7 @@ func (m *Machine) findWaits(j *Job, now time.Time) {
 			continue
 		}
 		for _, file := range j.Schedule.After {
-			w := Wait{File: file, Reason: ParentHasNoRun}
+			w := Wait{File: file, Reason: AwaitedHasNoRun}
 			if parent := m.jobs[file]; parent != nil && parent.Schedule != nil {
 				sp := r.spanOf(parent.Schedule, j.Schedule)
 				if j.HasWindow && r.Previous.Before(sp.from) { // the run stands for several planned times
@@ -138,13 +138,13 @@ func (j *Job) waitOf(child *Run, sp span, catchesUp bool) Wait {
 	case hasLast || w.Reason != "", !sp.last.After(j.Schedule.LoadedUntil):
 	case sp.last.Before(j.First) && !awaitsFirst:
 		if child.Kind == Scheduled { // a back-fill may follow the runs of another tool
-			w.Reason = ParentHasNoRun
+			w.Reason = AwaitedHasNoRun
 		}
 	case j.Next.After(sp.until) && !awaitsFirst: // the job forgets no run whose rows are missing
 	case j.PausedBy != "":
-		w.Reason = ParentIsPaused
+		w.Reason = AwaitedIsPaused
 	default:
-		w.Reason = ParentIsComing
+		w.Reason = AwaitedIsComing
 	}
 	return w
 }
@@ -158,7 +158,7 @@ func (j *Job) lookAtDates(sp span) (w Wait, hasLast bool) {
 			continue
 		}
 		hasLast = hasLast || r.Planned.After(sp.beforeLast)
-		if reason := j.reasonOf(r); reason != "" && (w.Reason == "" || w.Reason == ParentIsComing) {
+		if reason := j.reasonOf(r); reason != "" && (w.Reason == "" || w.Reason == AwaitedIsComing) {
 			w.Planned, w.Reason = r.Planned, reason
 		}
 	}
@@ -178,7 +178,7 @@ func (j *Job) lookAtLatest(sp span) (w Wait, hasLast bool) {
 		if reason == "" {
 			return Wait{}, true
 		}
-		if w.Reason != ParentIsComing {
+		if w.Reason != AwaitedIsComing {
 			w.Reason = reason
 		}
 	}
@@ -191,12 +191,12 @@ func (j *Job) reasonOf(r *Run) Reason {
 	case r.State == Succeeded, r.State == Skipped && r.Code != "":
 		return ""
 	case r.State.IsFinal():
-		return ParentHasFailed
+		return AwaitedHasFailed
 	case r.State.IsActive():
 	case j.holdsByPause(r):
-		return ParentIsPaused
+		return AwaitedIsPaused
 	case r.NeedsPerson():
-		return ParentIsHeld
+		return AwaitedIsHeld
 	}
-	return ParentIsComing
+	return AwaitedIsComing
 }

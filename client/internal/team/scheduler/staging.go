@@ -136,11 +136,11 @@ func (m *Machine) takeTurns(turns []turn, now time.Time) {
 		}
 	}
 	for _, t := range turns {
-		w := Wait{File: t.child.File, Planned: t.load.Planned, Reason: ParentIsComing, IsChild: true}
+		w := Wait{File: t.child.File, Planned: t.load.Planned, Reason: AwaitedIsComing, IsChild: true}
 		if r := t.reader(); r != nil {
 			w.Reason = t.child.reasonOf(r)
 		} else if t.child.PausedBy != "" {
-			w.Reason = ParentIsPaused
+			w.Reason = AwaitedIsPaused
 		}
 		for _, r := range t.parent.Runs {
 			if r.State == Waiting && r.Kind.IsPlanned() {
@@ -171,7 +171,7 @@ func (t turn) letOnlyReaderStart(id string) {
 		case r.ID == id:
 			r.Waits = slices.DeleteFunc(r.Waits, func(w Wait) bool { return w.File == t.parent.File })
 		case r.State == Waiting && r.Kind.IsPlanned() && len(r.Waits) == 0:
-			r.Waits = []Wait{{File: t.parent.File, Planned: r.Planned, Reason: ParentIsComing}}
+			r.Waits = []Wait{{File: t.parent.File, Planned: r.Planned, Reason: AwaitedIsComing}}
 		}
 	}
 }
