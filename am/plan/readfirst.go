@@ -50,15 +50,12 @@ func readForBadFiles(ctx context.Context, o Options, plan *job.Plan) (bad []job.
 	return bad, err
 }
 
-// describeRefused shows no value if the job hides a column.
+// describeRefused says where a row of a file is, and why it is dirty. It shows no value if the job hides a column.
 func describeRefused(spec *job.Spec, row plugins.RowError) string {
-	switch {
-	case catalogues.Conceals(spec):
+	if catalogues.Conceals(spec) {
 		return row.Place + ": the row is dirty"
-	case strings.Contains(row.Cause, row.Place):
-		return row.Cause
 	}
-	return row.Place + ": " + row.Cause
+	return row.Cause // it names the place too
 }
 
 // FileFinder returns a function that finds the path with which the place of a dirty row begins, or "". A comma follows that path.
