@@ -116,7 +116,7 @@ func (s *search) reloadHint(loads []load) (_ plugins.Advice, mayRestart bool) {
 
 // checkBypassed objects if a run without increColumn has written to the target since the last incremental one.
 func (s *search) checkBypassed(ctx context.Context) error {
-	if s.delivery.WritesByKey() || s.removal.Extent != "" {
+	if s.delivery.WritesByKey() || ledger.RemovesRecentRows(s.removal) {
 		return nil
 	}
 	for _, p := range s.positionsOfTables() {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/question"
@@ -39,7 +40,7 @@ func (s *search) findLaterDay() (later *job.Increment) {
 
 // readNothing chooses an empty range for an old day without a window. It refuses a run that would remove rows for it.
 func (s *search) readNothing(ctx context.Context, later *job.Increment) error {
-	keepsRows := s.removal.Extent == "" || s.removal.Extent == plugins.RemovesPartitions || s.removal.OnlyOld
+	keepsRows := !ledger.RemovesRecentRows(s.removal) || s.removal.Extent == plugins.RemovesPartitions
 	if !keepsRows {
 		o := jobledger.Options{Spec: s.Spec, Registry: s.Registry, Run: s.Run, Root: s.Options.Root, Log: s.Log}
 		err := jobledger.With(ctx, o, func(t *jobledger.Target) (err error) {

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -34,7 +35,7 @@ func needsPartition(o Options, writer *abilities.Writer) (bool, error) {
 	if info.Removal.Extent == plugins.RemovesPartitions { // only those that get rows
 		return o.Spec.Writer.Has("preSql"), nil
 	}
-	return info.Removal.Extent != "" && !info.Removal.OnlyOld, nil
+	return ledger.RemovesRecentRows(info.Removal), nil
 }
 
 // noteMissingPartition sets Plan.MissingPartition. The reader has made the splits of the plan.

@@ -1,10 +1,9 @@
 package jobfile
 
 import (
-	"slices"
-
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,7 +16,7 @@ func (l *loader) checkIncrementalOverwrite(content *jsontree.Node) {
 		return
 	}
 	removal := l.removal()
-	if !slices.Contains([]plugins.Extent{plugins.RemovesAll, plugins.RemovesPartitions, plugins.RemovesOthers}, removal.Extent) {
+	if !ledger.ReplacesRows(removal) {
 		return
 	}
 	path, at := contentPath+"writer.parameter."+removal.Key, diag.Whole(column)

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -62,7 +63,7 @@ func (l *loader) refuseStepsOfEachPoll(content *jsontree.Node) {
 			return
 		}
 	}
-	if removal := l.removal(); removal.Extent != "" && !removal.OnlyOld {
+	if removal := l.removal(); ledger.RemovesRecentRows(removal) {
 		l.fail(diag.Begin(content), diag.CodeValue, writer+removal.Key, "each poll would remove the rows of the polls before", "let the writer append")
 	}
 }

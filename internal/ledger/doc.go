@@ -7,6 +7,7 @@
 //	Store   holds these texts: in a table of an SQL database, or in a Folder
 //	Watch   finds out whether the master of a load is alive
 //	Decide  has all rules. It does no I/O
+//	ModeOf  says what a writer does to the rows of earlier loads
 //
 // A ledger also lists the LoadedFiles of an inbox, and has a Memory of how the files of each job are written. It
 // keeps the records of syncs that compare only one part of a table.

@@ -45,7 +45,7 @@ type Request struct {
 	RefillsEmptied bool
 	// SupersedesTwins says that the run is the retry of each unfinished load with its settings and without a chosen id.
 	SupersedesTwins bool
-	// AddsWholeSource says that a native job appends all rows of a stored source, and removes nothing first.
+	// AddsWholeSource says that a native job appends all rows of a stored source, and removes no recent rows first.
 	AddsWholeSource bool
 	// EqualReads has the Reads of jobs that name the same source in other ways. It is set with AddsWholeSource.
 	EqualReads []string

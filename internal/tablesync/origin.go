@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -31,8 +32,7 @@ func (p *Planner) origin() *origin {
 // Replaces reports whether a writer syncs or replaces its rows, at least those of some partitions.
 func Replaces(writer any) bool {
 	info := plugins.TargetInfoOf(writer)
-	extents := []plugins.Extent{plugins.RemovesAll, plugins.RemovesPartitions, plugins.RemovesOthers}
-	return info.Sync.IsOn || slices.Contains(extents, info.Removal.Extent)
+	return info.Sync.IsOn || ledger.ReplacesRows(info.Removal)
 }
 
 // mirrors reports whether a job removes each row of the target that its source lacks.

@@ -134,6 +134,17 @@ func TestOvertakenCommit(t *testing.T) {
 	}
 }
 
+func TestAgainIsRefusedIfPreSQLDeletesOnlyOldRows(t *testing.T) {
+	d, state := newDatabase(t, current, numbered, "CREATE TABLE b AS a"), t.TempDir()
+	night := func(again string) rig.Ran {
+		return weft(t, "copy", d.url("a"), d.url("b"), "--append", "--writer=preSql=ALTER TABLE b DELETE WHERE id < 0",
+			"--state-dir", state, "--run-id=night", "--again", again)
+	}
+	night("1").Want(t, 0)
+	night("2").Want(t, 1, "would be duplicated")
+	d.wantSame("a", "b")
+}
+
 func TestInsertThatFailsWithStatus200IsRepeated(t *testing.T) {
 	// The unit has several inserts, and the first one fails in the background.
 	d := newDatabase(t, current, "CREATE VIEW a AS SELECT number AS id, repeat(toString(id), 10000) AS s FROM numbers(1000)")

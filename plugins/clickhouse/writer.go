@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
@@ -283,14 +284,14 @@ func (w *writer) delivery() plugins.Delivery {
 // deletingAlter matches ClickHouse's own statement for deleting rows. Its groups are the table and the condition.
 var deletingAlter = lazyregexp.New(`(?is)^\s*alter\s+table\s+(\S+)(?:\s+on\s+cluster\s+\S+)?\s+delete\s+(.*)`)
 
-// deletesFirst reports whether preSql deletes rows of the table. Jobs use it to load the same day again.
+// deletesFirst reports whether preSql deletes recent rows of the table. Jobs use it to load the same day again.
 func (w *writer) deletesFirst() bool {
 	statements := mapped(w.config.PreSQL, func(statement string) string {
 		text, _ := w.userStatement(statement)
 		return deletingAlter().ReplaceAllString(sqltext.TrimComments(string(text), false), "DELETE FROM $1 $2")
 	})
-	extent := sqltext.RemovalBy(statements, sqltext.Table{Schema: w.Database, Name: w.Table}, '`').Extent
-	return extent == plugins.RemovesAll || extent == plugins.RemovesSome
+	removal := sqltext.RemovalBy(statements, sqltext.Table{Schema: w.Database, Name: w.Table}, '`')
+	return removal.Extent != plugins.MayRemove && ledger.RemovesRecentRows(removal)
 }
 
 func (w *writer) guarantee() (plugins.Guarantee, string) {

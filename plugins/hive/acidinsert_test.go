@@ -150,6 +150,8 @@ func TestRunAgainIntoATransactionalTable(t *testing.T) {
 	w.refused(w.try(rows, w.served("t", nil), "--run-id", "twice", "--again", "2"), "cannot tell from others")
 	w.move(rows, w.served("t", params{"preSql": "DELETE FROM t WHERE id = 1"}), "--run-id", "deletes")
 	w.move(rows, w.served("t", params{"preSql": "DELETE FROM t WHERE id = 1"}), "--run-id", "deletes", "--again", "2")
+	cleansUp := w.served("t", params{"preSql": "DELETE FROM t WHERE id < 0"})
+	w.refused(w.try(rows, cleansUp, "--run-id", "deletes", "--again", "3", "--accept-changed"), "cannot tell from others")
 	w.want(w.query("SELECT * FROM t"), "1")
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
@@ -398,7 +399,7 @@ func (w *writer) CommitStatus(ctx context.Context) (status commitstatus.Status, 
 
 // DuplicateRows is plugins.TargetInfo.DuplicateRows.
 func (w *writer) DuplicateRows(ctx context.Context, ops []plugins.Op) (string, error) {
-	if err := w.load(ctx); err != nil || w.deletesFirst() {
+	if err := w.load(ctx); err != nil || w.deletesFirst() && ledger.RemovesRecentRows(w.removalByStatements()) {
 		return "", err
 	}
 	if !w.planned.IsStaged {

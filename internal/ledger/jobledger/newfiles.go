@@ -61,7 +61,7 @@ func (t *Target) replacesPartOfInbox() (bool, error) {
 	info := plugins.TargetInfoOf(t.writer)
 	switch removal := info.Removal; {
 	case info.Sync.IsOn:
-	case removal.Extent == "" || removal.OnlyOld:
+	case !ledger.RemovesRecentRows(removal):
 		return false, nil
 	case removal.Extent == plugins.RemovesAll && t.NamesPart() && !t.FollowsClock:
 		return true, nil

@@ -63,7 +63,7 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 	r.SupersedesTwins = r.Mode == ledger.Append && source.IsStored && !isGuarded
 	// The script around the job of another tool may delete the rows of a failed call.
 	readsAll := source.IsStored && !spec.ReadsPipe() && !r.IsIncremental && !r.TakesNewFiles && r.RepairsAt.IsZero()
-	r.AddsWholeSource = SharesPositions(spec) && readsAll && r.AddsRows() && info.Removal.Extent == ""
+	r.AddsWholeSource = SharesPositions(spec) && readsAll && r.AddsRows() && ledger.OnlyAdds(info)
 	if r.AddsWholeSource {
 		for _, reads := range spec.EqualReads() {
 			r.EqualReads = append(r.EqualReads, ledger.Digest(reads))
@@ -96,13 +96,12 @@ func SharesPositions(spec *job.Spec) bool {
 	return spec.Dialect == plugins.DialectNative && spec.FrontEnd() != remedy.Sqoop && !spec.OnlySyncs()
 }
 
+// mode adds what the plan knows to ledger.ModeOf.
 func (t *Target) mode(info plugins.TargetInfo) ledger.Mode {
-	switch extent := info.Removal.Extent; {
-	case info.Sync.IsOn:
-		return ledger.Sync
-	case extent == plugins.RemovesAll, extent == plugins.RemovesPartitions, extent == plugins.RemovesOthers:
-		return ledger.Replace
-	case info.Delivery.WritesByKey(), t.Plan.FileStaging != "" && info.Delivery.Repeat == plugins.RepeatMerges:
+	switch mode := ledger.ModeOf(info); {
+	case mode != ledger.Append:
+		return mode
+	case t.Plan.FileStaging != "" && info.Delivery.Repeat == plugins.RepeatMerges:
 		return ledger.Upsert
 	case t.Plan.NeedsEmptyTarget(t.Spec):
 		return ledger.Copy
@@ -141,7 +140,7 @@ func (t *Target) addScopes(r *ledger.Request, info plugins.TargetInfo) {
 	case r.Mode == ledger.Sync, r.Mode == ledger.Replace:
 		r.Overwrites = []string{whole}
 		r.Respects = []string{whole}
-	case removal.Extent != "" && !removal.OnlyOld && !r.IsDirect: // the checkpoints of a direct load notice a later preSql
+	case ledger.RemovesRecentRows(removal) && !r.IsDirect: // the checkpoints of a direct load notice a later preSql
 		r.Overwrites = []string{ledger.SomeRowsOf(t.Part, r.Reads+r.Writes)}
 		r.Respects = slices.Clone(r.Overwrites)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -70,13 +71,13 @@ func (o Options) rerunOfTable() RerunFacts {
 	if err != nil {
 		return RerunFacts{RerunIsUnknown, true}
 	}
-	return RerunFacts{o.rerunInto(info), onlyAdds(info)}
+	return RerunFacts{o.rerunInto(info), ledger.OnlyAdds(info)}
 }
 
 // rerunInto promises no more than SecondRun. It promises less where that answer rests on something outside the settings.
 func (o Options) rerunInto(info plugins.TargetInfo) Rerun {
 	spec, answer := o.Spec, o.SecondRun()
-	removes := info.Removal.Extent != "" && !info.Removal.OnlyOld
+	removes := ledger.RemovesRecentRows(info.Removal)
 	switch {
 	case answer == DoublesRows:
 		return RerunDoubles

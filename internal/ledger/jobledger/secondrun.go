@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
@@ -46,7 +47,7 @@ func (o Options) SecondRun() SecondRun {
 		knowsRepeatedRows := info.Delivery.Repeat == plugins.RepeatMerges || info.Delivery.Repeat == plugins.RepeatSkips
 		needsEmptyFolder := strings.EqualFold(writer.WriteMode, "nonConflict") // a Delivery cannot say that
 		switch {
-		case !onlyAdds(info) || knowsRepeatedRows || needsEmptyFolder:
+		case !ledger.OnlyAdds(info) || knowsRepeatedRows || needsEmptyFolder:
 			answer = KeepsRowsOnce
 		case !mayRemoveNewRows(statements, info):
 			answer = DoublesRows
@@ -63,15 +64,10 @@ func (o Options) AddsWholeSource() (adds bool) {
 		return false
 	}
 	err := o.withWriter(o.Run, nil, func(writer *abilities.Writer) error {
-		adds = onlyAdds(plugins.TargetInfoOf(writer))
+		adds = ledger.OnlyAdds(plugins.TargetInfoOf(writer))
 		return nil
 	})
 	return adds && err == nil && !o.HasPosition()
-}
-
-// onlyAdds reports whether a writer leaves the rows of the last run as they are.
-func onlyAdds(info plugins.TargetInfo) bool {
-	return !info.Sync.IsOn && (info.Removal.Extent == "" || info.Removal.OnlyOld) && !info.Delivery.WritesByKey()
 }
 
 // HasPosition reports whether the reader continues after the rows of the last run.
@@ -106,5 +102,5 @@ func mayRemoveNewRows(statements sqlconfig.Statements, info plugins.TargetInfo) 
 		texts[i] = withoutNameQuotes.Replace(texts[i])
 	}
 	removal := sqltext.RemovalBy(texts, table, '"')
-	return removal.Extent != "" && !removal.OnlyOld || slices.ContainsFunc(texts, rewritingWords().MatchString)
+	return ledger.RemovesRecentRows(removal) || slices.ContainsFunc(texts, rewritingWords().MatchString)
 }

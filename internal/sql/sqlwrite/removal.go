@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -67,17 +68,24 @@ func (w *Writer) deletesFirst() bool {
 }
 
 // DuplicateRows describes the rows that a repeated run would add again; "" if there are none. Inserted rows cannot be
-// identified, so it assumes that they remain unless the table is empty or preSql deletes rows.
+// identified, so it assumes that they remain unless the table is empty or preSql deletes recent rows. A preSql that deletes
+// only old rows must leave none.
 func (w *Writer) DuplicateRows(ctx context.Context, ops []plugins.Op) (string, error) {
 	same := func(op plugins.Op) bool { return op.Output == w.Target.String() }
-	if w.IrreversibleRows() == "" || w.deletesFirst() || !slices.ContainsFunc(ops, same) && len(ops) > 0 {
+	removal := w.removalByPreSQL()
+	deletesThem := w.deletesFirst() && ledger.RemovesRecentRows(removal)
+	if w.IrreversibleRows() == "" || deletesThem || !slices.ContainsFunc(ops, same) && len(ops) > 0 {
 		return "", nil
+	}
+	query := "SELECT 1 FROM " + w.Quoted(w.Target)
+	if removal.OnlyOld { // a row for which the condition is NULL stays too
+		query += " WHERE CASE WHEN " + sqltext.Parenthesize(removal.Condition) + " THEN 1 ELSE 0 END = 0"
 	}
 	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return "", err
 	}
-	rows, err := s.Query(ctx, w.System.Limit("SELECT 1 FROM "+w.Quoted(w.Target), 1))
+	rows, err := s.Query(ctx, w.System.Limit(query, 1))
 	if w.System.IsTableMissing(err) || err == nil && len(rows) == 0 {
 		return "", nil
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/cdc/history"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -139,7 +140,7 @@ func (h *History) markOf(ctx context.Context, t table, writer plugins.Writer) (c
 	switch {
 	case err != nil:
 		return mark, err
-	case info.Removal.Extent != "" && !info.Removal.OnlyOld || t.spec.OnlySyncs():
+	case ledger.RemovesRecentRows(info.Removal) || t.spec.OnlySyncs():
 		return mark, refusal(plugins.ReasonConfig, "let the writer append", "%s of the writer would remove the changes of earlier runs", cmp.Or(info.Removal.Key, "writeMode"))
 	case isKnown && mark.Source != t.sourceName:
 		return mark, refusal(plugins.ReasonPosition, rename, "job %s has the history of %s, not that of %s", h.o.Spec.Name, mark.Source, t.sourceName)
