@@ -67,7 +67,7 @@ func (writerSQL) CheckStaging(ctx context.Context, c sqldb.Conn, target sqlconn.
 	if err != nil || trigger == "" {
 		return wrapWriteError("look up triggers of "+target.String(), err)
 	}
-	return sqlconn.Fatal("prepare the staging of "+target.String(), plugins.ReasonConfig, sqldb.HintForNoSwap(target.Quoted(quotes)),
+	return sqlconn.Fatal("prepare the staging of "+target.String(), plugins.ReasonConfig, sqldb.InPlaceHint(),
 		"it has triggers (%s), which a swap of tables would lose", trigger)
 }
 

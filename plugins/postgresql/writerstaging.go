@@ -66,7 +66,7 @@ func (writerSQL) CheckStaging(ctx context.Context, c sqldb.Conn, target sqlconn.
 			return wrapWriteError(op, err)
 		}
 		if name != "" {
-			return sqlconn.Fatal(op, plugins.ReasonConfig, sqldb.HintForNoSwap(target.Quoted(quotes)),
+			return sqlconn.Fatal(op, plugins.ReasonConfig, sqldb.InPlaceHint(),
 				"it has %s (%s), which a swap of tables would lose", p.what, name)
 		}
 	}

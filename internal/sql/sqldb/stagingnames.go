@@ -7,8 +7,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
-	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // StagingNames returns the name of the staging table, and the name that the old table has until it
@@ -25,13 +23,6 @@ func StagingNames(run, table string, limitBytes int) (staging, replaced string) 
 		table = table[:keep]
 	}
 	return prefix + "_new_" + table, prefix + "_old_" + table
-}
-
-// HintForNoSwap tells the user how to replace the rows of a table that cannot be swapped for a staging table.
-// quoted is its name in SQL.
-func HintForNoSwap(quoted string) plugins.Advice {
-	return remedy.JobHint("empty the table and load it in place, with %s and %s. Its readers then see the load in progress",
-		remedy.Writer("mode", "direct"), remedy.Writer("preSql", "DELETE FROM "+quoted))
 }
 
 var stagingPrefix = lazyregexp.New(`^_weft_[0-9a-f]{10}_new_`)

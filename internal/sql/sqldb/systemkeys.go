@@ -72,6 +72,12 @@ type Parents struct {
 	Unprivileged string
 }
 
+// InPlaceHint says how to replace the rows of a table that cannot be swapped for a staging table.
+func InPlaceHint() plugins.Advice {
+	return remedy.Hint("empty the table and load it in place, with %s and %s. Its readers then see the load in progress",
+		remedy.Writer("mode", "direct"), remedy.Writer("preSql", "DELETE FROM @table"))
+}
+
 // ReplaceHint says how to replace the rows of tables with foreign keys.
 func (p Parents) ReplaceHint() plugins.Advice {
 	direct := remedy.Writer("mode", "direct")
