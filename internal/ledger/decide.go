@@ -39,6 +39,7 @@ import (
 //	the rows of the date of this append, added by another run     Refuse
 //	a new file of this plan, in its list of loaded files          Replan; ReadAgain if the plan has begun
 //	anything, and the target shows a commit that has stopped      Refuse
+//	the same append, stopped after the last step of its commit    Refuse
 //	a conflicting direct load that is taken for dead              Revoke it
 //	otherwise                                                     Proceed
 //
@@ -52,7 +53,7 @@ func Decide(r Request, f Facts) Verdict {
 	v := Verdict{Action: Proceed}
 	rules := []func() *Verdict{d.lostCommit, d.committedBefore, d.replacedRows, d.replacedCommit, d.begunElsewhere, d.newerRows,
 		d.otherSource, d.earlierTry, d.otherLoads, d.failedAppend, d.laterAppend, d.appendedDate, d.filesLoadedSince,
-		d.stoppedCommit, d.silentLoad}
+		d.stoppedCommit, d.unrecordedAppend, d.silentLoad}
 	switch r.Step {
 	case AtCheck:
 		rules = []func() *Verdict{d.objection, d.stoppedCommit}

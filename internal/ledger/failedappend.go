@@ -8,10 +8,38 @@ type RowDoubler interface {
 	DoublesRows() bool
 }
 
-// failedAppend keeps a new run from adding the rows that a stopped one has left in the target of a RowDoubler. Only the
-// last load of the same rows counts, so a failure that later runs have passed stops nothing.
+// failedAppend keeps a new run from adding the rows that a stopped one has left in the target of a RowDoubler.
 func (d *decision) failedAppend() *Verdict {
-	if !d.DoublesRows || d.stored != nil || d.HasCommit {
+	if !d.DoublesRows {
+		return nil
+	}
+	last := d.unfinishedAppend()
+	if last == nil || !last.IsDirect {
+		return nil
+	}
+	if !d.ask(HasAcceptedRows, last) || d.ask(IsTargetEmpty, nil) || d.ask(IsRunning, last) {
+		return nil
+	}
+	return refuse(PartOfRows, last)
+}
+
+// unrecordedAppend keeps a new run from adding the rows of a commit that has stopped after its last step. That step removes
+// the marks by which the target shows an unfinished run, so only the ledger still knows that the run has not succeeded.
+func (d *decision) unrecordedAppend() *Verdict {
+	if !d.AddsWholeSource || d.Mode != Append || d.Step != AtBegin {
+		return nil
+	}
+	last := d.unfinishedAppend()
+	if last == nil || last.State != Committing || d.ask(IsRunning, last) || !d.ask(HasAddedAllRows, last) {
+		return nil
+	}
+	return refuse(AllRows, last)
+}
+
+// unfinishedAppend returns the earlier load that has added the rows of this new one, and has not ended; nil if there is none.
+// Only the last load of the same rows counts, so a failure that later runs have passed stops nothing.
+func (d *decision) unfinishedAppend() *Load {
+	if d.stored != nil || d.HasCommit {
 		return nil
 	}
 	last := d.findLast(func(l *Load) bool {
@@ -19,16 +47,13 @@ func (d *decision) failedAppend() *Verdict {
 		hasReplaced := l.State == Committed && l.overwritesAny([]string{AllRowsOf(d.Part)})
 		return l.Part == d.Part && (readsTheSame || hasReplaced || l.FoundEmpty)
 	})
-	if last == nil || !last.IsUnfinished() || !last.IsDirect || !last.AddsRows() {
+	if last == nil || !last.IsUnfinished() || !last.AddsRows() {
 		return nil
 	}
 	if !d.hasSourceOf(last) || d.isOtherDayThan(last) || !last.FirstTry.Before(d.FirstTry) {
 		return nil
 	}
-	if !d.ask(HasAcceptedRows, last) || d.ask(IsTargetEmpty, nil) || d.ask(IsRunning, last) {
-		return nil
-	}
-	return refuse(PartOfRows, last)
+	return last
 }
 
 // laterAppend keeps a resumed append from adding the rows that a later run has loaded in its place. Two runs with chosen

@@ -102,6 +102,8 @@ const (
 	HasVisibleRows QuestionKind = "has visible rows"
 	// HasAcceptedRows: the entry or the journal of an unfinished load counts written rows.
 	HasAcceptedRows QuestionKind = "has accepted rows"
+	// HasAddedAllRows: the target has the rows of a stopped commit, and no checkpoints of its run.
+	HasAddedAllRows QuestionKind = "has added all rows"
 	// WouldDouble: loading a committed load again would leave its rows beside the new ones. It is true in doubt.
 	WouldDouble QuestionKind = "would double"
 	// HasRunSucceeded: the try that has committed the load has also completed all its other tables.
@@ -195,6 +197,8 @@ const (
 	PartOfFiles Reason = "part of files"
 	// PartOfRows: another append of the same rows has stopped with some of them in the target.
 	PartOfRows Reason = "part of rows"
+	// AllRows: another append of the same rows has added all of them, and has stopped before it could record that.
+	AllRows Reason = "all rows"
 	// PartOfRun: a run of many tables has added the same rows, and has not succeeded as a whole.
 	PartOfRun Reason = "part of run"
 	// LoadedSince: a run that began after this one has added the rows of the same source.

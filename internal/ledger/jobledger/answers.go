@@ -94,7 +94,7 @@ func questionOf(r ledger.Request, v ledger.Verdict) *question.Question {
 		return new(question.AppendedDate.About(job.WithoutTableRuns(v.Other.Run), r.Reads, r.LogicalDate.Unix()).Counting(rows, 0))
 	case ledger.OtherSource:
 		return new(question.ForeignRows.About(r.Part, v.Other.Run).Counting(rows, 0))
-	case ledger.PartOfFiles, ledger.PartOfRows, ledger.PartOfRun:
+	case ledger.PartOfFiles, ledger.PartOfRows, ledger.AllRows, ledger.PartOfRun:
 		return new(question.UnfinishedRun.About(job.WithoutTableRuns(v.Other.Run)).Counting(rows, 0))
 	}
 	return nil

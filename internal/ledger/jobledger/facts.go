@@ -123,6 +123,8 @@ func (t *Target) answer(ctx context.Context, kind ledger.QuestionKind, about *le
 		return t.hasVisibleRows(ctx, about)
 	case ledger.HasAcceptedRows:
 		return t.hasAcceptedRows(ctx, about), nil
+	case ledger.HasAddedAllRows:
+		return t.hasAddedAllRows(ctx, about)
 	case ledger.HasLoadedFiles:
 		return t.hasLoadedFiles(ctx)
 	case ledger.WouldDouble:
@@ -206,6 +208,33 @@ func (t *Target) hasAcceptedRows(ctx context.Context, l *ledger.Load) bool {
 	state, err := checkpoint.ReadState(ctx, t.Root.Run(l.Run))
 	hasRows := func(u plugins.Manifest) bool { return u.Counters.RowsWritten > 0 }
 	return err == nil && slices.ContainsFunc(state.Units(math.MaxInt32), hasRows)
+}
+
+// hasAddedAllRows looks for the rows of a stopped commit. It is false while the target has checkpoints of that run, because
+// the writer then judges by them. For files it is false without the folder of that run, which has their names.
+func (t *Target) hasAddedAllRows(ctx context.Context, l *ledger.Load) (hasRows bool, _ error) {
+	if isEmpty, err := t.IsEmpty(ctx); isEmpty || err != nil || !t.hasAcceptedRows(ctx, l) {
+		return false, err
+	}
+	var ops []plugins.Op
+	if commit, err := t.Root.Run(l.Run).Commit(ctx); err == nil {
+		ops = commit.Ops
+	}
+	err := t.withWriter(l.Run, &job.Plan{Created: l.Planned}, func(writer *abilities.Writer) error {
+		if writer.Checkpointer != nil {
+			if hasCheckpoints, err := writer.Checkpointer.HasCheckpoints(ctx); hasCheckpoints || err != nil {
+				return err
+			}
+		}
+		info := plugins.TargetInfoOf(writer)
+		if info.Delivery.MovesFiles && ops == nil {
+			return nil
+		}
+		rows, err := info.Duplicates(ctx, ops)
+		hasRows = rows != ""
+		return err
+	})
+	return hasRows, err
 }
 
 func (t *Target) wouldDouble(ctx context.Context, l *ledger.Load) (doubles bool, _ error) {

@@ -135,6 +135,11 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 				"If those rows have all left the source or the target since, add %s",
 				remedy.NothingChanged, remedy.Resume.Of(other), remedy.GiveUp.To(other)),
 			"run %s has added rows of the same source, and has not ended: they would be there twice", other)
+	case ledger.AllRows:
+		return fault.Fatal(plugins.ReasonUnfinished,
+			remedy.Hint("%s; %s completes it, and adds no row. If you want the rows a second time, add %s",
+				remedy.NothingChanged, remedy.Resume.Of(other), remedy.GiveUp.To(other)),
+			"run %s has added the rows of the same source, and has stopped just before its end: they would be there twice", other)
 	case ledger.PartOfRun:
 		return fault.Fatal(plugins.ReasonUnfinished,
 			remedy.Hint("%s; %s loads only the missing tables. If only they need other settings, add %s %s to this command. "+
