@@ -28,8 +28,10 @@ func (f *copyFlags) writesWorkbook() bool {
 	_, isURL := siteconf.SchemeOf(f.Target)
 	_, err := os.Stat(filepath.Dir(f.Target))
 	isLocal := !isURL && !isPipe(f.Target) && (err == nil || filepath.IsAbs(f.Target) || strings.HasPrefix(f.Target, "."))
-	return isLocal && strings.EqualFold(filepath.Ext(f.Target), ".xlsx")
+	return isLocal && isWorkbookName(f.Target)
 }
+
+func isWorkbookName(name string) bool { return strings.EqualFold(filepath.Ext(name), ".xlsx") }
 
 func (f *copyFlags) checkWorkbook(cmd *cobra.Command) error {
 	const useFiles = "write a workbook for each table, with a target such as ./out/{table}.xlsx"

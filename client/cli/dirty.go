@@ -70,7 +70,7 @@ With many tables, a .csv file takes the rows of one table: select it with --tabl
 	flags := cmd.Flags()
 	flags.IntVar(&f.limit, "limit", 20, "how many rows to show, or to export if given; 0 for all")
 	flags.StringVar(&f.code, "code", "", "only rows with this reason, such as too_long")
-	flags.StringVar(&f.export, "export", "", "write the rows to this file: .csv or .jsonl")
+	flags.StringVar(&f.export, "export", "", "write the rows to this file: .jsonl, or .csv, which leaves out the lines that could not be read")
 	flags.BoolVar(&f.replay, "replay", false, "write a job that loads the rows again")
 	return cmd
 }

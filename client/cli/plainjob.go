@@ -93,6 +93,8 @@ var rerunSentences = map[jobledger.Rerun]string{
 func rerunSentence(spec *job.Spec, facts jobledger.RerunFacts, r *job.Result) string {
 	hasSucceeded, isNamed := r.State == job.StateSucceeded, spec.Start.IsNamed
 	switch {
+	case spec.WritesPipe() && hasSucceeded && slices.ContainsFunc(r.Outputs, isWorkbookName): // its sheets are written as a pipe is
+		return "A rerun is safe: with --replace it writes the workbook again, and otherwise weft refuses it."
 	case spec.WritesPipe() && hasSucceeded:
 		return "A rerun changes no table: it only sends the rows again."
 	case spec.WritesPipe():

@@ -96,6 +96,9 @@ func (s System) splitName(text string, isPattern bool) ([]string, error) {
 	if len(parts) > 2 && strings.Contains(text, " ") {
 		return nil, fmt.Errorf("%q is no table name: a reader takes a join or subquery as a whole SELECT in querySql, in place of table", text)
 	}
+	if !unclosed && len(parts) == 2 && parts[0] != "" && parts[1] == "" {
+		return nil, fmt.Errorf("%q is no table name: to name a schema in a URL, end it with a slash, as in %s/", text, parts[0])
+	}
 	if unclosed || len(parts) > 2 || slices.Contains(parts, "") {
 		return nil, fmt.Errorf("%q is no table name: write %s if there is a point in a name", text, s.TableForm)
 	}
