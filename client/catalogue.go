@@ -1,21 +1,12 @@
 package client
 
 import (
-	"cmp"
 	"context"
-	"fmt"
-	"path"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tables"
-	"github.com/weft-hadoop/weft/internal/abilities"
-	"github.com/weft-hadoop/weft/internal/run/errcode"
-	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/parallel"
+	"github.com/weft-hadoop/weft/client/internal/outline"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // Catalogue has the tables of a source, as they were at one time. It serves all outlines with the same SourceID.
@@ -29,49 +20,15 @@ type SourceTable = tables.Assigned
 
 // Catalogue lists the schemas that the rules of an outline name, or else that of its connection. It changes nothing.
 func (c *Client) Catalogue(ctx context.Context, d *Outline) (*Catalogue, error) {
-	found := &Catalogue{Listed: time.Now(), schemas: make(map[string][]plugins.Table)}
-	err := c.ask(ctx, d, "list tables", 0, func(ctx context.Context, op *operation, open *job.Spec) (err error) {
-		for _, schema := range tables.Schemas(open.Rules) {
-			if found.schemas[schema], err = op.Pooled(open).ListTables(ctx, op.Registry, "list", schema, op.Log); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	return found, nil
+	result, err := outline.ListCatalogue(ctx, c.env, d.outline)
+	return convertPointer(result, publicCatalogue), exported(err)
 }
 
 // Tables applies the rules of an outline, without I/O. It returns all tables, also with the error for which a run would
 // refuse a rule.
 func (c *Catalogue) Tables(d *Outline) ([]SourceTable, error) {
-	all, err := tables.Assign(d.Rules(), c.schemas)
-	return all, publicError(err, nil)
-}
-
-// ask calls do with the secrets of an outline resolved. limit is its time; 0 for timeout.call.
-func (c *Client) ask(ctx context.Context, d *Outline, what string, limit time.Duration, do func(context.Context, *operation, *job.Spec) error) (err error) {
-	op := c.begin("")
-	defer op.end(&err)
-	spec := *d.job.spec
-	op.Secrets = d.job.secrets
-	op.OfferKeytabs(&spec)
-	if spec.IsCommand() {
-		op.UseFrontEndOf(&spec)
-	}
-	open, err := op.ResolveSecrets(ctx, &spec)
-	if err != nil {
-		return err
-	}
-	limit = cmp.Or(limit, time.Duration(open.Setting.Timeout.Call))
-	within, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	if err = do(within, op, open); err != nil && within.Err() != nil && ctx.Err() == nil {
-		return errcode.New(errcode.Deadline, what, fmt.Errorf("no answer within %v: %w", limit, err))
-	}
-	return err
+	result, err := convertPointer(c, Catalogue.internal).Tables(d.outline)
+	return result, exported(err)
 }
 
 // TableKey is what the source says about the key of a table.
@@ -91,130 +48,18 @@ type TableKey struct {
 	Problem string `json:"problem,omitempty"`
 }
 
-// maxKeys limits a call of Keys, which costs a few queries for each table.
-const maxKeys = 200
-
 // Keys returns the keys of up to 200 tables, in their order. It asks only sources that have keys.
 func (c *Client) Keys(ctx context.Context, d *Outline, list []SourceTable) ([]TableKey, error) {
-	if len(list) > maxKeys {
-		return nil, publicError(usageError("keys", "ask for one page at a time", "%d tables are more than %d", len(list), maxKeys), nil)
-	}
-	keys := make([]TableKey, len(list))
-	return keys, c.ask(ctx, d, "look for keys", 0, func(ctx context.Context, op *operation, open *job.Spec) error {
-		source := op.Pooled(open)
-		source.Transforms, source.Writer = nil, job.Side{Config: []byte("{}")}
-		err := parallel.Each(ctx, 4, list, func(ctx context.Context, i int, t SourceTable) (err error) {
-			t.Rule = -1
-			if keys[i], err = op.keyOf(ctx, source, &t); err == nil {
-				return nil
-			} else if ctx.Err() != nil || plugins.ClassOf(err) == plugins.Transient || plugins.ReasonOf(err) == plugins.ReasonAuth {
-				return err
-			}
-			keys[i].Problem = op.Mask.Text(err.Error())
-			return nil
-		})
-		if err == nil && len(list) > 0 {
-			_ = op.findLogs(ctx, source, list, keys) // a log that cannot be read is not offered
-		}
-		return err
-	})
+	result, err := outline.Keys(ctx, c.env, d.outline, list)
+	return convertAll(result, publicTableKey), exported(err)
 }
 
-// findLogs sets TableKey.HasLog. Settings for which check warns would make each sync compare.
-func (op *operation) findLogs(ctx context.Context, open *job.Spec, list []SourceTable, keys []TableKey) (err error) {
-	first := list[0]
-	first.Rule = -1
-	one, err := op.specOf(open, &first)
-	if err != nil {
-		return err
-	}
-	reader, err := one.NewReader(op.Registry, "list", nil, op.Log)
-	if err != nil {
-		return err
-	}
-	defer job.Close("reader", reader, &err)
-	source := abilities.OfReader(reader).LogSource
-	if source == nil {
-		return nil
-	}
-	log, err := source.OpenLog(ctx, "")
-	if err != nil {
-		return err
-	}
-	defer job.Close("log", log, &err)
-	tables := make([]cdc.Table, len(list))
-	for i, t := range list {
-		tables[i] = cdc.Table{Schema: t.Schema, Name: t.Name}
-	}
-	if slices.ContainsFunc(log.Check(ctx, tables), func(f plugins.Finding) bool { return f.Severity >= plugins.Warn }) {
-		return nil
-	}
-	states, err := log.Inspect(ctx, tables)
-	for i, state := range states {
-		keys[i].HasLog = state.Unlogged == ""
-	}
-	return err
+func publicCatalogue(v outline.Catalogue) Catalogue {
+	return Catalogue{Listed: v.Listed, schemas: v.BySchema}
 }
 
-var growingKinds = []plugins.Kind{plugins.KindInt64, plugins.KindUint64, plugins.KindDecimal, plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp}
-
-func (op *operation) keyOf(ctx context.Context, open *job.Spec, t *SourceTable) (key TableKey, err error) {
-	one, err := op.specOf(open, t)
-	if err != nil {
-		return key, err
-	}
-	if strings.EqualFold(path.Ext(t.Data), ".xlsx") {
-		key.Sheets, err = op.sheetsOf(ctx, one)
-		return key, err
-	}
-	plan := new(job.Plan)
-	withReader := func(do func(plugins.Describer, plugins.Definer) error) (err error) {
-		reader, err := one.NewReader(op.Registry, "list", plan, op.Log)
-		if err != nil {
-			return err
-		}
-		defer job.Close("reader", reader, &err)
-		can := abilities.OfReader(reader)
-		describer := can.Describer
-		definer := can.Definer
-		if describer != nil && definer != nil && plugins.SourceInfoOf(reader).Key != nil {
-			return do(describer, definer)
-		}
-		return nil
-	}
-	err = withReader(func(r plugins.Describer, _ plugins.Definer) (err error) {
-		plan.Columns, err = r.Describe(ctx)
-		return err
-	})
-	if err != nil {
-		return key, err
-	}
-	for _, c := range plan.Columns {
-		if slices.Contains(growingKinds, c.Kind) {
-			key.Growing = append(key.Growing, c.Name)
-		}
-		if c.Kind == plugins.KindDatetime || c.Kind == plugins.KindTimestamp {
-			key.Times = append(key.Times, c.Name)
-		}
-	}
-	err = withReader(func(_ plugins.Describer, r plugins.Definer) error {
-		definition, err := r.Define(ctx)
-		if definition != nil {
-			key.Columns, key.IsMissing = definition.Key, len(definition.Key) == 0
-		}
-		return err
-	})
-	return key, err
+func (c Catalogue) internal() outline.Catalogue {
+	return outline.Catalogue{Listed: c.Listed, BySchema: c.schemas}
 }
 
-func (op *operation) sheetsOf(ctx context.Context, one *job.Spec) (_ []string, err error) {
-	reader, err := one.NewReader(op.Registry, "list", new(job.Plan), op.Log)
-	if err != nil {
-		return nil, err
-	}
-	defer job.Close("reader", reader, &err)
-	if workbook := abilities.OfReader(reader).WorkbookReader; workbook != nil {
-		return workbook.Sheets(ctx)
-	}
-	return nil, nil
-}
+func publicTableKey(v outline.TableKey) TableKey { return TableKey(v) }

@@ -2,18 +2,9 @@ package client
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"io"
-	"io/fs"
-	"path"
-	"time"
 
-	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
-	"github.com/weft-hadoop/weft/internal/run/checkpoint"
-	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/client/internal/clean"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 )
 
 // CleanOptions say what is cleaned. The site settings clean.runs and clean.binaries say what is old.
@@ -27,47 +18,8 @@ type CleanOptions struct {
 // Clean finds what old runs have left behind: their folders, their leftovers in sources and targets, and uploaded
 // programs. It never touches an active run, or one whose unfinished commit must be resumed.
 func (c *Client) Clean(ctx context.Context, o CleanOptions) (*CleanReport, error) {
-	return c.clean(ctx, place{backend: o.Backend}, o.Remove, nil)
-}
-
-// clean is Clean. own is nil, or selects the runs for the setting clean.auto.
-func (c *Client) clean(ctx context.Context, at place, remove bool, own *ownRuns) (_ *CleanReport, err error) {
-	op := c.begin("")
-	defer op.end(&err)
-	if own != nil {
-		op.OfferKeytabs(own.spec)
-	}
-	cl := &cleaner{site: op.Site.Clean, yes: remove, own: own, now: time.Now(), left: &targetCleaner{op: op, yes: remove}}
-	err = op.withBackend(at, func(b backend.Backend) (err error) {
-		if cl.root, err = b.Root(ctx); err != nil {
-			return err
-		}
-		cl.hold = func(ctx context.Context, run string) (string, io.Closer, error) {
-			return op.hold(ctx, b, at.backend, cl.root, run)
-		}
-		cl.forget = func(run string) error { return op.forgetRun(ctx, b, at.backend, run) }
-		return cl.clean(ctx)
-	})
-	if err != nil {
-		return nil, err
-	}
-	for i, kept := range cl.report.Kept {
-		cl.report.Kept[i].Why = op.Mask.Text(kept.Why)
-	}
-	return &cl.report, nil
-}
-
-// forgetRun removes what this machine and a cluster keep of a run beside its folder.
-func (op *operation) forgetRun(ctx context.Context, b backend.Backend, on Backend, run string) error {
-	if !on.IsCluster() {
-		return nil
-	}
-	if keeper, ok := b.(backend.Forgetter); ok {
-		if err := keeper.Forget(ctx, run); err != nil {
-			return err
-		}
-	}
-	return op.ForgetKeytabs(run)
+	result, err := clean.Clean(ctx, c.env, o.internal())
+	return convertPointer(result, publicCleanReport), exported(err)
 }
 
 // CleanReport says what Clean has found.
@@ -99,219 +51,13 @@ type CleanItem struct {
 	Why string `json:"why,omitempty"`
 }
 
-func (r *CleanReport) removed(c CleanItem) {
-	r.Removed = append(r.Removed, c)
-	r.Files += c.Files
-	r.Bytes += c.Bytes
+func (o CleanOptions) internal() clean.Options {
+	return clean.Options{Backend: operation.Backend(o.Backend), Remove: o.Remove}
 }
 
-func (r *CleanReport) kept(c CleanItem, why string) {
-	c.Why = why
-	r.Kept = append(r.Kept, c)
+func publicCleanReport(v clean.Report) CleanReport {
+	return CleanReport{DryRun: v.DryRun, Removed: convertAll(v.Removed, publicCleanItem),
+		Kept: convertAll(v.Kept, publicCleanItem), Young: v.Young, Files: v.Files, Bytes: v.Bytes}
 }
 
-// cleaner reports the old contents of a staging folder, and removes them if yes is set.
-type cleaner struct {
-	root checkpoint.Root
-	site siteconf.Clean
-	yes  bool
-	now  time.Time
-	// own is nil if the runs of all jobs are cleaned.
-	own *ownRuns
-	// hold is that of the back end.
-	hold func(ctx context.Context, run string) (who string, release io.Closer, err error)
-	// left knows what runs leave in their targets.
-	left leftovers
-	// forget, if not nil, removes what this machine and the cluster keep of a run.
-	forget func(run string) error
-
-	report CleanReport
-}
-
-// leftovers finds, and removes if it is allowed to, what an ended run has left
-// outside its folder. After an error the run must stay.
-type leftovers interface {
-	clean(ctx context.Context, run string, folder checkpoint.Folder) ([]CleanItem, error)
-}
-
-func (c *cleaner) clean(ctx context.Context) error {
-	c.report = CleanReport{DryRun: !c.yes, Removed: []CleanItem{}, Kept: []CleanItem{}}
-	if err := c.cleanRuns(ctx); err != nil {
-		return err
-	}
-	return c.cleanBinaries(ctx)
-}
-
-// cleanRuns removes the folders of runs that are old and over.
-func (c *cleaner) cleanRuns(ctx context.Context) error {
-	runs, err := backend.StoredRuns(ctx, c.root)
-	if err != nil {
-		return err
-	}
-	for _, run := range runs {
-		if err := c.cleanRun(ctx, run, c.root.Run(run)); err != nil {
-			return fmt.Errorf("clean run %s: %w", run, err)
-		}
-	}
-	return nil
-}
-
-func (c *cleaner) cleanRun(ctx context.Context, run string, folder checkpoint.Folder) error {
-	if err := folder.CheckFormat(ctx); errors.Is(err, checkpoint.ErrRemoving) {
-		return c.remove(ctx, CleanItem{What: "run", Run: run, Path: folder.Dir, Why: "its removal was interrupted"})
-	}
-	touched, err := folder.Touched(ctx)
-	if err == nil && c.now.Sub(touched) < time.Duration(c.site.Runs) {
-		c.report.Young++ // without a walk through the folders of all its tables
-		return nil
-	}
-	if c.own != nil && !c.own.has(ctx, run, folder) {
-		return nil
-	}
-	size, err := fsys.Measure(ctx, folder.FS, folder.Dir)
-	if err != nil {
-		return err
-	}
-	it := newCleanItem(c.now, "run", run, folder.Dir, size)
-	if c.now.Sub(size.Changed) < time.Duration(c.site.Runs) {
-		c.report.Young++
-		return nil
-	}
-	who, free, err := c.hold(ctx, run)
-	if err != nil {
-		return err
-	}
-	if free != nil {
-		defer func() { _ = free.Close() }() // a lock of a folder that may be gone
-	}
-	if who != "" {
-		c.report.kept(it, "it is active: "+who)
-		return nil
-	}
-	result, err := folder.Result(ctx)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		c.report.kept(it, err.Error())
-		return nil
-	}
-	isPacked := c.own != nil && result != nil && result.State == job.StateSucceeded
-	if c.own != nil && !isPacked && !c.own.spec.OnlySyncs() {
-		c.report.kept(it, "it has not succeeded, and can still be resumed; weft clean removes it")
-		return nil
-	}
-	touched, _ = folder.Touched(ctx) // after the hold, which may have written a file
-	found, err := c.left.clean(ctx, run, folder)
-	for _, f := range found {
-		c.report.removed(f)
-	}
-	if err != nil {
-		c.report.kept(it, err.Error())
-		return nil
-	}
-	if result != nil {
-		it.Why = string(result.State)
-	}
-	if isPacked && c.own.mayBeRepeated(ctx, folder) {
-		if err := c.root.PackRun(ctx, run); err != nil {
-			return err
-		}
-	}
-	if now, err := folder.Touched(ctx); c.own != nil && (err != nil || now.After(touched)) {
-		return nil // a scheduler is starting it again, or another start has removed it
-	}
-	if c.yes && c.forget != nil {
-		if err := c.forget(run); err != nil {
-			return err
-		}
-	}
-	return c.remove(ctx, it)
-}
-
-// remove removes a folder of the staging folder.
-func (c *cleaner) remove(ctx context.Context, it CleanItem) error {
-	if c.yes {
-		if err := (checkpoint.Folder{FS: c.root.FS, Dir: it.Path}).Remove(ctx); err != nil {
-			return fmt.Errorf("remove %s: %w", it.Path, err)
-		}
-	}
-	c.report.removed(it)
-	return nil
-}
-
-// cleanBinaries removes old uploaded programs that no run folder names. It keeps all of them if an
-// unfinished run names no program yet: its submission may be in progress.
-func (c *cleaner) cleanBinaries(ctx context.Context) error {
-	// List the programs before the runs, to see a run that starts in between.
-	programs, err := listIfExists(ctx, c.root.FS, path.Join(c.root.Dir, "bin"))
-	if err != nil {
-		return err
-	}
-	needed, unsure, err := c.needed(ctx)
-	if err != nil {
-		return err
-	}
-	for _, entry := range programs {
-		dir := path.Join(c.root.Dir, "bin", entry.Name)
-		if !entry.Dir || len(entry.Name) != 2*32 { // SHA-256 in hexadecimal
-			continue
-		}
-		size, err := fsys.Measure(ctx, c.root.FS, dir)
-		if err != nil {
-			return err
-		}
-		it := newCleanItem(c.now, "program", "", dir, size)
-		switch {
-		case c.now.Sub(size.Changed) < time.Duration(c.site.Binaries):
-			c.report.Young++
-		case needed[entry.Name] != "":
-			c.report.kept(it, "run "+needed[entry.Name]+" uses it")
-		case unsure != "":
-			c.report.kept(it, "run "+unsure+" may still use it")
-		default:
-			if err := c.remove(ctx, it); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// needed maps the hash of each program to a remaining run that uses it. unsure is a run whose
-// program is unknown.
-func (c *cleaner) needed(ctx context.Context) (by map[string]string, unsure string, err error) {
-	gone := make(map[string]bool)
-	for _, it := range c.report.Removed {
-		gone[it.Path] = it.What == "run"
-	}
-	entries, err := listIfExists(ctx, c.root.FS, path.Join(c.root.Dir, "runs"))
-	by = make(map[string]string)
-	for _, entry := range entries {
-		folder := c.root.Run(entry.Name)
-		if !entry.Dir || gone[folder.Dir] || job.IsRoundID(entry.Name) {
-			continue
-		}
-		binary, err := folder.Binary(ctx)
-		if err == nil {
-			by[path.Base(path.Dir(binary.URI))] = entry.Name
-			continue
-		}
-		if _, err := folder.Result(ctx); err != nil {
-			unsure = entry.Name
-		}
-	}
-	return by, unsure, err
-}
-
-// listIfExists is FS.List; a folder that is not there is empty.
-func listIfExists(ctx context.Context, f fsys.FS, dir string) ([]fsys.Info, error) {
-	entries, err := f.List(ctx, dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	return entries, err
-}
-
-// newCleanItem describes a folder with its size and age.
-func newCleanItem(now time.Time, what, run, dir string, u fsys.Usage) CleanItem {
-	return CleanItem{What: what, Run: run, Path: dir, Files: u.Files, Bytes: u.Bytes,
-		AgeSeconds: max(int64(now.Sub(u.Changed).Seconds()), 0)}
-}
+func publicCleanItem(v clean.Item) CleanItem { return CleanItem(v) }

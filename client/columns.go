@@ -2,13 +2,8 @@ package client
 
 import (
 	"context"
-	"fmt"
-	"slices"
-	"strings"
 
-	"github.com/weft-hadoop/weft/am/plan"
-	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/transform"
+	"github.com/weft-hadoop/weft/client/internal/outline"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -41,107 +36,25 @@ type MappedColumn struct {
 }
 
 // Columns asks source and target for the columns of a table. t is nil for an outline that IsSingle. It changes nothing.
-func (c *Client) Columns(ctx context.Context, d *Outline, t *SourceTable) (m *ColumnMap, err error) {
-	err = c.ask(ctx, d, "describe the table", 0, func(ctx context.Context, op *operation, open *job.Spec) error {
-		one, err := op.specOf(op.Pooled(open), t)
-		if err != nil {
-			return err
-		}
-		sketch, err := plan.MakeSketch(ctx, plan.Options{Spec: one, Run: "plan", Registry: op.Registry, Log: op.Log})
-		if err != nil {
-			return err
-		}
-		shared := one.Transforms[:0]
-		if t != nil {
-			shared = open.Transforms
-		}
-		m, err = op.columnMapOf(one, shared, sketch)
-		return err
-	})
-	return m, err
-}
-
-// columnMapOf arranges a sketch. shared are the steps of the job that come before those of the table.
-func (op *operation) columnMapOf(one *job.Spec, shared []job.Transform, s *plan.Sketch) (*ColumnMap, error) {
-	m := &ColumnMap{source: s.Source, Remarks: op.remarksOf(s.Findings), TransformError: op.errorOf(s.TransformError), TargetError: op.errorOf(s.TargetError)}
-	if one.Table != nil {
-		m.Target = one.Table.Target
-	}
-	for _, step := range one.Transforms {
-		for name := range step.Keys {
-			m.Keys = append(m.Keys, name)
-		}
-	}
-	slices.Sort(m.Keys)
-	m.FollowsJob = slices.ContainsFunc(shared, func(t job.Transform) bool { return len(t.Columns)+len(t.Rename)+len(t.Drop)+len(t.Keep) > 0 })
-	given, err := compileSteps(one, shared, s.Source)
-	if err != nil {
-		return nil, err
-	}
-	for i := range given.Columns {
-		m.Columns = append(m.Columns, MappedColumn{Source: &given.Columns[i]})
-	}
-	if s.TransformError != nil {
-		return m, nil
-	}
-	own := slices.Clone(one.Transforms)
-	for i := range shared {
-		own[i] = job.Transform{Keys: own[i].Keys}
-	}
-	program, err := compileSteps(one, own, given.Columns)
-	if err != nil {
-		return nil, err
-	}
-	places := make([]int, len(program.Columns)) // in m.Columns
-	for i := range places {
-		if places[i] = program.SourceOf(i); places[i] < 0 {
-			places[i], m.Columns = len(m.Columns), append(m.Columns, MappedColumn{})
-		}
-		if m.Columns[places[i]].Result = &program.Columns[i]; s.Plan.Target != nil {
-			m.Columns[places[i]].Target = &s.Plan.Target[i]
-		}
-	}
-	for _, r := range op.remarksOf(s.Mapped) {
-		if i := columnOfRemark(r, program.Columns); i >= 0 {
-			m.Columns[places[i]].Remarks = append(m.Columns[places[i]].Remarks, r)
-		} else if r.Grade != plugins.OK.String() && r.Grade != plugins.Fail.String() { // TargetError has the failures
-			m.Remarks = append(m.Remarks, r)
-		}
-	}
-	return m, nil
-}
-
-// columnOfRemark returns the column of the result that a writer's remark is about, or -1.
-func columnOfRemark(r Remark, result []plugins.Column) int {
-	var i int
-	if _, err := fmt.Sscanf(r.Key, "column[%d]", &i); err == nil && i >= 0 && i < len(result) {
-		return i
-	}
-	var name string
-	if _, err := fmt.Sscanf(r.Text, "column %q", &name); err != nil {
-		return -1
-	}
-	return slices.IndexFunc(result, func(c plugins.Column) bool { return strings.EqualFold(c.Name, name) })
-}
-
-func compileSteps(spec *job.Spec, steps []job.Transform, source []plugins.Column) (*transform.Program, error) {
-	some := *spec
-	some.Transforms = append([]job.Transform{{}}, steps...) // without a step there is no Program
-	return some.SetColumns(new(job.Plan), slices.Clone(source))
-}
-
-func (op *operation) errorOf(err error) *Error {
-	e, _ := sessionError(err, op.Session).(*Error)
-	return e
+func (c *Client) Columns(ctx context.Context, d *Outline, t *SourceTable) (*ColumnMap, error) {
+	m, err := outline.Columns(ctx, c.env, d.outline, t)
+	return convertPointer(m, publicColumnMap), exported(err)
 }
 
 // Check tells, without I/O, whether the transforms of a changed outline fit the columns of the source. rule is the index
 // of the table's rule, or -1 for a job with one table.
 func (m *ColumnMap) Check(d *Outline, rule int) error {
-	steps := d.job.spec.Transforms
-	if rule >= 0 && rule < len(d.Rules()) {
-		steps = slices.Concat(steps, d.Rules()[rule].Transforms)
-	}
-	_, err := compileSteps(d.job.spec, steps, m.source)
-	return publicError(err, nil)
+	return exported(d.outline.CheckTransforms(rule, m.source))
+}
+
+func publicColumnMap(v outline.ColumnMap) ColumnMap {
+	return ColumnMap{Columns: convertAll(v.Columns, publicMappedColumn), Target: v.Target,
+		Remarks: convertAll(v.Remarks, publicRemark), FollowsJob: v.FollowsJob, Keys: v.Keys,
+		TransformError: convertPointer(v.TransformError, publicError),
+		TargetError:    convertPointer(v.TargetError, publicError), source: v.Source}
+}
+
+func publicMappedColumn(v outline.MappedColumn) MappedColumn {
+	return MappedColumn{Source: v.Source, Result: v.Result, Target: v.Target,
+		Remarks: convertAll(v.Remarks, publicRemark)}
 }

@@ -13,6 +13,10 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/container"
 	"github.com/weft-hadoop/weft/internal/backend/local"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
@@ -40,7 +44,7 @@ type detachedRequest struct {
 	Start       StartOptions
 
 	Run, Table string
-	Find       FindOptions
+	Find       runhandle.FindOptions
 	Resume     ResumeOptions
 }
 
@@ -69,14 +73,14 @@ const answerDescriptor = 3
 var runtimeVariables = []string{"GOCOVERDIR", "GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT", "GOTRACEBACK", "TZ"}
 
 // detach lets a process of its own start or resume a run, and returns that run. The end of ctx ends only the wait.
-func (c *Client) detach(ctx context.Context, r detachedRequest) (*Run, error) {
-	who := c.config.Credentials
-	r.Process, r.Environ, r.Defines, r.StateDir, r.Program = os.Environ(), c.config.Environ, c.defines, c.stateDir, c.config.Program
+func detach(ctx context.Context, env *operation.Env, r detachedRequest) (*Run, error) {
+	who := env.Config.Credentials
+	r.Process, r.Environ, r.Defines, r.StateDir, r.Program = os.Environ(), env.Config.Environ, env.Defines, env.StateDir, env.Config.Program
 	r.Principal, r.Keytab, r.ProxyUser = who.Principal, who.Keytab, who.ProxyUser
 	r.Start.Detach, r.Resume.Detach = false, false
 	answer, err := r.send(ctx)
 	if err != nil {
-		return nil, publicError(err, nil)
+		return nil, exported(err)
 	}
 	if e := answer.Error; e != nil {
 		for i, check := range e.Checks { // JSON has only the grade
@@ -90,11 +94,11 @@ func (c *Client) detach(ctx context.Context, r detachedRequest) (*Run, error) {
 		e.cause = &errcode.Error{Code: e.Code, Err: errors.New(e.Message), Hint: e.Hint, Advice: e.Advice}
 		return nil, e
 	}
-	run, err := c.Find(ctx, answer.Run, r.Find)
+	run, err := runhandle.Find(ctx, env, answer.Run, r.Find)
 	if err == nil {
-		run.Ended, run.givenUp = answer.Ended, r.Start.GiveUp
+		run.Ended, run.GivenUp = answer.Ended, r.Start.GiveUp
 	}
-	return run, err
+	return publicRun(run), exported(err)
 }
 
 // send starts the process in a session of its own, where no signal of this terminal reaches it.
@@ -148,7 +152,7 @@ func (r *detachedRequest) send(ctx context.Context) (answer detachedAnswer, err 
 // is [DetachedCommand], and then exits. input is its standard input, and more are the plugins of its Options.
 // RunDetached sets the environment of the process to that of the client. The end of ctx kills a local run.
 func RunDetached(ctx context.Context, input io.Reader, more []plugins.Plugin) (err error) {
-	defer func() { err = publicError(err, nil) }()
+	defer func() { err = exported(apierror.From(err, nil)) }()
 	var r detachedRequest
 	if err := json.NewDecoder(input).Decode(&r); err != nil {
 		return errcode.New(errcode.Usage, "read the request of the client", err)
@@ -172,7 +176,7 @@ func RunDetached(ctx context.Context, input io.Reader, more []plugins.Plugin) (e
 		return err
 	}
 	container.CollectLessOften() // the process is this run's alone
-	local.New(run.session, r.StateDir).LogCrash(run.ID)
+	local.New(run.handle.Session, r.StateDir).LogCrash(run.ID)
 	_, err = run.Wait(ctx, WaitOptions{KillOnCancel: true})
 	return err
 }
@@ -185,25 +189,17 @@ func (r *detachedRequest) begin(ctx context.Context, more []plugins.Plugin) (*Ru
 		return nil, err
 	}
 	if r.Spec != nil {
-		j := &Job{Name: r.Spec.Name, Diagnostics: convertDiagnostics[Diagnostic](r.Diagnostics), spec: r.Spec, secrets: r.Secrets, table: r.Table,
-			mayBeCut: r.MayBeCut, clockDates: r.ClockDates}
+		j := publicJob(&jobload.Job{Name: r.Spec.Name, Diagnostics: convertDiagnostics[Diagnostic](r.Diagnostics), Spec: r.Spec,
+			Secrets: r.Secrets, Table: r.Table, MayBeCut: r.MayBeCut, ClockDates: r.ClockDates})
 		run, err := c.Start(ctx, j, r.Start)
 		if o := r.Start; errors.Is(err, local.ErrActive) && !o.NoAttach && !o.AcceptChanged && o.Again == "" { // so the job is the same
 			return &Run{ID: job.ID(o.RunID)}, nil // without a Backend, nobody waits for it here
 		}
 		return run, err
 	}
-	run, err := c.Find(ctx, r.Run, r.Find)
+	run, err := runhandle.Find(ctx, c.env, r.Run, r.Find)
 	if err != nil {
-		return nil, err
+		return nil, exported(err)
 	}
-	return run.WithTable(r.Table).Resume(ctx, r.Resume)
-}
-
-// findOptions find a run in this place.
-func (at place) findOptions() FindOptions {
-	if at.backend.IsCluster() {
-		return FindOptions{Backend: at.backend, Staging: at.staging}
-	}
-	return FindOptions{Backend: Local}
+	return publicRun(run.WithTable(r.Table)).Resume(ctx, r.Resume)
 }

@@ -4,9 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/weft-hadoop/weft/client/internal/diff"
 	"github.com/weft-hadoop/weft/internal/check/rowdiff"
-	"github.com/weft-hadoop/weft/internal/run/errcode"
-	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // DiffOptions describe a comparison. They are the arguments and flags of weft diff, and errors name them as flags.
@@ -81,69 +80,41 @@ type DiffCounts = rowdiff.Counts
 // DiffRow is a row that differs.
 type DiffRow = rowdiff.Row
 
-// differ is the state of one Diff.
-type differ struct {
-	DiffOptions
-	op *operation
-	// source and target are jobs without a writer, with their secrets in clear.
-	source, target *job.Spec
-	ends           *copyBuilder
-	// targetName and targetSchema say where a table is in the target. They may have {table} and {schema}. targetName is
-	// empty if the target is one table.
-	targetName, targetSchema string
-	// targetFilter selects the rows of --partition in a target whose reader has no setting for that.
-	targetFilter string
-}
-
 // Diff compares the rows of two tables, databases or folders. It needs no run, and only reads.
-func (c *Client) Diff(ctx context.Context, o DiffOptions) (_ *Diff, err error) {
-	op := c.begin("")
-	defer op.end(&err)
-	d := &differ{DiffOptions: o, op: op}
-	if err := d.buildJobs(ctx); err != nil {
-		return nil, err
-	}
-	if err := op.checkOptionalColumns(ctx, d.source); err != nil {
-		return nil, err
-	}
-	list, err := op.tablesOfJob(ctx, d.source)
-	if err != nil {
-		return nil, err
-	}
-	result := &Diff{Tables: make([]TableDiff, len(list.tables))}
-	targets, err := d.findTargets(ctx, list, result)
-	if err != nil {
-		return nil, err
-	}
-	reporter := &diffReporter{op: op, rows: o.Rows, eachRow: o.EachRow}
-	waits := newFollowerWaits(o.Wait)
-	err = list.each(ctx, func(ctx context.Context, i int, t *openRun) error {
-		if t.specErr != nil {
-			return t.specErr
-		}
-		pair, err := d.pairTables(ctx, t, targets[i])
-		if err != nil {
-			return err
-		}
-		return pair.compare(ctx, reporter, waits, &result.Tables[i])
-	})
-	if err != nil {
-		return nil, err
-	}
-	result.setState()
-	return result, nil
+func (c *Client) Diff(ctx context.Context, o DiffOptions) (*Diff, error) {
+	result, err := diff.Compare(ctx, c.env, o.internal())
+	return convertPointer(result, publicDiff), exported(err)
 }
 
-// setState derives the state and the exit code from the tables.
-func (d *Diff) setState() {
-	d.State = "equal"
-	for _, t := range d.Tables {
-		switch {
-		case t.State == "equal":
-		case t.State == "behind" && d.State != "different":
-			d.State, d.ExitCode = "behind", errcode.ExitMismatch
-		default:
-			d.State, d.ExitCode = "different", errcode.ExitMismatch
-		}
-	}
+// DiffJobOptions say what DiffJob reports, and how long it waits. The fields mean what they do in DiffOptions.
+type DiffJobOptions struct {
+	Rows    int
+	EachRow func(table string, row DiffRow) error
+	Wait    time.Duration
+}
+
+// DiffJob compares the target of a job with the rows that the job makes of its source. It needs no run, and only reads.
+func (c *Client) DiffJob(ctx context.Context, j *Job, o DiffJobOptions) (*Diff, error) {
+	result, err := diff.CompareJob(ctx, c.env, j.internal(), diff.JobOptions(o))
+	return convertPointer(result, publicDiff), exported(err)
+}
+
+func (o DiffOptions) internal() diff.Options {
+	return diff.Options{Source: o.Source, Target: o.Target, Tables: o.Tables, Exclude: o.Exclude, Schemas: o.Schemas,
+		As: o.As, Where: o.Where, Query: o.Query, Drop: o.Drop, Mask: o.Mask, Columns: o.Columns, HMACKeys: o.HMACKeys,
+		Keep: o.Keep, Rename: o.Rename, SnakeCase: o.SnakeCase, Merge: o.Merge, Partition: o.Partition, Params: o.Params,
+		Files: o.Files, TableWhere: o.TableWhere, MaskKey: o.MaskKey, Pseudonyms: o.Pseudonyms, Key: o.Key,
+		Deletes: o.Deletes, DeletedColumn: o.DeletedColumn, Reader: o.Reader, TargetReader: o.TargetReader,
+		Setting: o.Setting, Wait: o.Wait, Rows: o.Rows, EachRow: o.EachRow, AskPasswords: internalAsker(o.AskPasswords)}
+}
+
+func publicDiff(v diff.Result) Diff {
+	return Diff{State: v.State, ExitCode: v.ExitCode, Tables: convertAll(v.Tables, publicTableDiff),
+		ExtraTables: v.ExtraTables}
+}
+
+func publicTableDiff(v diff.Table) TableDiff {
+	return TableDiff{Table: v.Table, Target: v.Target, State: v.State, Key: v.Key, DiffCounts: v.Counts,
+		LagSeconds: v.LagSeconds, Warning: v.Warning, MissingColumns: v.MissingColumns, ExtraColumns: v.ExtraColumns,
+		SkippedColumns: v.SkippedColumns, Rows: v.Rows}
 }

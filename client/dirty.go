@@ -2,16 +2,9 @@ package client
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"io/fs"
-	"path"
-	"slices"
 
-	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/client/internal/dirtyrows"
 	"github.com/weft-hadoop/weft/internal/run/dirty"
-	"github.com/weft-hadoop/weft/internal/run/errcode"
-	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -44,158 +37,29 @@ type DirtyTable struct {
 }
 
 // Dirty returns the rows that the run refused, each of them once, however often the run was resumed.
-func (r *Run) Dirty(ctx context.Context, o DirtyOptions) (rows *DirtyRows, err error) {
-	err = r.withDirtyRows(ctx, o, func(d *dirtyRun) error {
-		rows = &DirtyRows{RunID: d.run, Dirty: d.count, Rows: []DirtyRow{}}
-		for _, t := range d.tables {
-			rows.Tables = append(rows.Tables, DirtyTable{t.table.Name, t.count})
-		}
-		return d.eachRow(ctx, func(row dirty.Row) error { rows.Rows = append(rows.Rows, row); return nil })
-	})
-	return rows, err
+func (r *Run) Dirty(ctx context.Context, o DirtyOptions) (*DirtyRows, error) {
+	rows, err := dirtyrows.List(ctx, r.handle, dirtyrows.Options(o))
+	return convertPointer(rows, publicDirtyRows), exported(err)
 }
 
-// dirtyRun is a run whose dirty rows are asked for.
-type dirtyRun struct {
-	run     string
-	folder  checkpoint.Folder
-	spec    *job.Spec // secrets in clear
-	plan    *job.Plan
-	files   []string // of the units with dirty rows
-	count   int64    // of these rows
-	options DirtyOptions
-	// discarded counts those of the rows that a resume would read again.
-	discarded    int64
-	hasSucceeded bool
-	// exported has the rows that eachRow leaves out, because a file has them already.
-	exported map[dirtyRowID]bool
-	// tables has the selected tables with dirty rows, of a run with many tables. Each has its table, and no spec or plan.
-	tables []*dirtyRun
-	table  job.Table
+// DirtyGroup counts the dirty rows with one table, column and code. Column is empty for rows that were refused as a whole.
+type DirtyGroup struct {
+	Table  string          `json:"table,omitempty"`
+	Column string          `json:"column"`
+	Code   plugins.RowCode `json:"code"`
+	Rows   int64           `json:"rows"`
 }
 
-// withDirtyRows calls do with what the run folder says about dirty rows.
-func (r *Run) withDirtyRows(ctx context.Context, o DirtyOptions, do func(*dirtyRun) error) error {
-	return r.withTables(ctx, func(l tableList) error {
-		d := &dirtyRun{run: l.whole.id, folder: l.whole.folder, spec: l.whole.spec, options: o}
-		if err := d.findTables(ctx, l); err != nil {
-			return err
-		}
-		return do(d)
-	})
+// DirtyGroups reads all dirty rows and returns their groups, the largest first. They have no values.
+func (r *Run) DirtyGroups(ctx context.Context) ([]DirtyGroup, error) {
+	groups, err := dirtyrows.Groups(ctx, r.handle)
+	return convertAll(groups, publicDirtyGroup), exported(err)
 }
 
-// findFiles reads the plan and the journal of one table.
-func (d *dirtyRun) findFiles(ctx context.Context) (err error) {
-	d.plan, err = d.folder.Plan(ctx)
-	if errors.Is(err, fs.ErrNotExist) {
-		d.plan, err = &job.Plan{Run: d.run}, nil // it has not read a row yet
-	}
-	if err != nil {
-		return err
-	}
-	state, err := checkpoint.ReadState(ctx, d.folder)
-	if err != nil {
-		return err
-	}
-	for _, u := range state.Units(len(d.plan.Splits)) {
-		if u.DirtyFile != "" {
-			d.files, d.count = append(d.files, u.DirtyFile), d.count+u.Counters.RowsDirty
-		}
-	}
-	return d.readResult(ctx)
+func publicDirtyRows(v dirtyrows.Rows) DirtyRows {
+	return DirtyRows{RunID: v.RunID, Dirty: v.Dirty, Rows: v.Rows, Tables: convertAll(v.Tables, publicDirtyTable)}
 }
 
-// readResult adds the files of job.Result.DiscardedDirty. A run that continues removes that result.
-func (d *dirtyRun) readResult(ctx context.Context) error {
-	result, err := d.folder.Result(ctx)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	d.hasSucceeded = result.State == job.StateSucceeded
-	for _, f := range result.DiscardedDirty {
-		d.files, d.count, d.discarded = append(d.files, f.Name), d.count+f.Rows, d.discarded+f.Rows
-	}
-	return nil
-}
+func publicDirtyTable(v dirtyrows.Table) DirtyTable { return DirtyTable(v) }
 
-// findTables is findFiles for the selected tables of a run.
-func (d *dirtyRun) findTables(ctx context.Context, l tableList) error {
-	if l.isPlain {
-		return d.findFiles(ctx)
-	}
-	d.tables = make([]*dirtyRun, len(l.tables))
-	err := l.each(ctx, func(ctx context.Context, i int, t *openRun) error {
-		one := &dirtyRun{run: t.id, folder: t.folder, table: t.table, options: d.options}
-		if files, err := listIfExists(ctx, one.folder.FS, one.folder.DirtyDir()); len(files) == 0 {
-			return err
-		}
-		err := one.findFiles(ctx)
-		if one.plan = nil; one.count > 0 {
-			d.tables[i] = one
-		}
-		return err
-	})
-	d.tables = slices.DeleteFunc(d.tables, func(t *dirtyRun) bool { return t == nil })
-	for _, t := range d.tables {
-		d.count += t.count
-	}
-	return err
-}
-
-// oneTable returns the table that has the dirty rows, because a .csv file has one set of columns.
-func (d *dirtyRun) oneTable(ctx context.Context) (_ *dirtyRun, err error) {
-	if !d.spec.HasTables() {
-		return d, nil
-	}
-	if len(d.tables) != 1 {
-		problem := errcode.New(errcode.Usage, "export dirty rows", fmt.Errorf("a .csv file takes those of one table, and %d tables have some", len(d.tables)))
-		problem.Hint = "weft dirty " + d.run + " lists the tables; --table NAME selects one, and a .jsonl file takes all"
-		return nil, problem
-	}
-	one := *d.tables[0]
-	one.run, one.options = d.run, d.options
-	if one.spec, err = d.spec.ForTable(one.table); err != nil {
-		return nil, err
-	}
-	one.plan, err = one.folder.Plan(ctx)
-	return &one, err
-}
-
-// eachRow calls do with the rows that the options let through.
-func (d *dirtyRun) eachRow(ctx context.Context, do func(dirty.Row) error) error {
-	left := d.options.Limit
-	for _, t := range append([]*dirtyRun{d}, d.tables...) {
-		for _, file := range t.files {
-			err := dirty.Each(ctx, t.folder.FS, path.Join(t.folder.DirtyDir(), file), func(r dirty.Row) error {
-				r.Readable = "" // people see the line itself
-				if d.options.Code != "" && r.Code != d.options.Code || d.options.Column != nil && r.Column != *d.options.Column {
-					return nil
-				}
-				r.Table = t.table.Name
-				if d.exported == nil || !d.exported[idOfDirtyRow(r)] {
-					if err := do(r); err != nil {
-						return err
-					}
-				}
-				if left--; left == 0 {
-					return errEnough
-				}
-				return nil
-			})
-			if errors.Is(err, errEnough) {
-				return nil
-			}
-			if err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// errEnough ends a listing at its limit.
-var errEnough = errors.New("enough rows")
+func publicDirtyGroup(v dirtyrows.Group) DirtyGroup { return DirtyGroup(v) }

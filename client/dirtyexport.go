@@ -1,21 +1,10 @@
 package client
 
 import (
-	"bufio"
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
 	"io"
-	"io/fs"
-	"os"
-	"path/filepath"
-	"strings"
 
-	"github.com/weft-hadoop/weft/internal/run/dirty"
-	"github.com/weft-hadoop/weft/internal/run/errcode"
-	"github.com/weft-hadoop/weft/internal/support/formula"
-	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/client/internal/dirtyrows"
 )
 
 // DirtyExport says what an export wrote.
@@ -33,17 +22,9 @@ type DirtyExport struct {
 
 // ExportDirty writes dirty rows to a new file that only its owner can read. If its name ends in .csv, it has the
 // columns of the row, then the reason. Otherwise it has JSON lines. A .csv file takes the rows of one table.
-func (r *Run) ExportDirty(ctx context.Context, file string, o DirtyOptions) (wrote *DirtyExport, err error) {
-	err = r.withDirtyRows(ctx, o, func(d *dirtyRun) (err error) {
-		if filepath.Ext(file) == ".csv" {
-			if d, err = d.oneTable(ctx); err != nil {
-				return err
-			}
-		}
-		wrote, err = d.export(ctx, file)
-		return err
-	})
-	return wrote, err
+func (r *Run) ExportDirty(ctx context.Context, file string, o DirtyOptions) (*DirtyExport, error) {
+	wrote, err := dirtyrows.Export(ctx, r.handle, file, dirtyrows.Options(o))
+	return (*DirtyExport)(wrote), exported(err)
 }
 
 // DirtyFormat is a format of [Run.WriteDirty].
@@ -59,152 +40,40 @@ const (
 
 // WriteDirty writes dirty rows to w.
 func (r *Run) WriteDirty(ctx context.Context, w io.Writer, format DirtyFormat, o DirtyOptions) error {
-	return r.withDirtyRows(ctx, o, func(d *dirtyRun) (err error) {
-		out, wrote := bufio.NewWriter(w), new(DirtyExport)
-		put := wrote.writeJSONLines(out)
-		switch format {
-		case DirtyJSONLines:
-		case DirtySpreadsheet:
-			if d, err = d.oneTable(ctx); err != nil {
-				return err
-			}
-			put = d.writeCSV(out, wrote, true)
-		default:
-			return errcode.New(errcode.Usage, "format "+string(format), errors.New("want csv or jsonl"))
-		}
-		if err := d.eachRow(ctx, put); err != nil {
-			return err
-		}
-		return out.Flush()
-	})
+	return exported(dirtyrows.Write(ctx, r.handle, w, dirtyrows.Format(format), dirtyrows.Options(o)))
 }
 
-// causeColumns follow the row's own columns and say why it was refused.
-var causeColumns = []string{"weft_split", "weft_row", "weft_column", "weft_code", "weft_cause"}
-
-// cutMark is how plugins.CutRaw ends a text that it has cut.
-const cutMark = "… (cut)"
-
-// export writes the rows to a new file, readable by its owner only.
-func (d *dirtyRun) export(ctx context.Context, name string) (wrote *DirtyExport, err error) {
-	file, err := os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
-	if errors.Is(err, fs.ErrExist) {
-		return nil, usageError("--export "+name, "name another file, or remove it", "the file exists")
-	}
-	if err != nil {
-		return nil, errcode.New(errcode.Usage, "--export "+name, err)
-	}
-	defer func() {
-		if err = errors.Join(err, file.Close()); err != nil {
-			_ = os.Remove(name) // it has only a part of the rows
-		}
-	}()
-	out := bufio.NewWriter(file)
-	wrote = &DirtyExport{RunID: d.run, File: name}
-	put := wrote.writeJSONLines(out)
-	if filepath.Ext(name) == ".csv" {
-		put = d.writeCSV(out, wrote, false)
-	}
-	if err := d.eachRow(ctx, put); err != nil {
-		return nil, err
-	}
-	return wrote, out.Flush()
+// DirtyReplay says what ReplayDirty wrote.
+type DirtyReplay struct {
+	*DirtyExport
+	// Job is the job file. Variables are the environment variables that it needs.
+	Job       string   `json:"job"`
+	Variables []string `json:"variables"`
+	// Changed lists how the writer's settings differ from the original.
+	Changed []string `json:"changed"`
+	Command string   `json:"command"`
+	// IsKept says that the .csv file existed, and was not changed.
+	IsKept bool `json:"kept,omitempty"`
+	// IsUnfinished says that the run has not succeeded, so it may refuse more rows.
+	IsUnfinished bool `json:"unfinished,omitempty"`
 }
 
-// writeJSONLines writes rows as they are stored in the run folder.
-func (w *DirtyExport) writeJSONLines(out *bufio.Writer) func(dirty.Row) error {
-	encoder := json.NewEncoder(out)
-	encoder.SetEscapeHTML(false)
-	return func(r dirty.Row) error {
-		w.Rows++
-		return encoder.Encode(r)
-	}
+// ReplayDirty exports dirty rows to a .csv file, unless that exists, and writes a job beside it that loads it into the
+// same target. The default of file is RUN-dirty.csv, or RUN-TABLE-dirty.csv. If an existing file lacks dirty rows, they
+// get a further file and job, and the error names both.
+func (r *Run) ReplayDirty(ctx context.Context, file string, o DirtyOptions) (*DirtyReplay, error) {
+	out, err := dirtyrows.Replay(ctx, r.handle, file, dirtyrows.Options(o))
+	return convertPointer(out, publicDirtyReplay), exported(err)
 }
 
-// byteOrderMark tells spreadsheets that a file is UTF-8.
-const byteOrderMark = "\ufeff"
-
-// writeCSV writes rows as CSV with a header (RFC 4180): every value in quotes, NULL
-// as nothing at all. The values are exactly the data, formulas included, since
-// --replay loads them again. forPeople writes DirtySpreadsheet instead.
-func (d *dirtyRun) writeCSV(out *bufio.Writer, w *DirtyExport, forPeople bool) func(dirty.Row) error {
-	var names []string
-	for _, c := range d.plan.Columns {
-		names = append(names, c.Name)
-	}
-	header := make([]*string, 0, len(names)+len(causeColumns))
-	for _, name := range append(append([]string{}, names...), causeColumns...) {
-		header = append(header, &name)
-	}
-	write := writeRecord
-	if forPeople {
-		header, write = append(header, new("weft_raw")), writeInertRecord
-	}
-	begun := false
-	return func(r dirty.Row) error {
-		if !begun {
-			begun = true
-			_, _ = out.WriteString(byteOrderMark) // out keeps the error
-			if err := write(out, header); err != nil {
-				return err
-			}
-		}
-		fields := r.Fields()
-		if fields == nil && !forPeople {
-			w.Without++
-			return nil
-		}
-		cut := false
-		record := make([]*string, 0, len(header))
-		for i, name := range names {
-			value := fields[name]
-			if value != nil && d.plan.Columns[i].Kind == plugins.KindTimestamp { // kept in UTC, which a text does not say
-				instant := *value + "Z"
-				value = &instant
-			}
-			cut = cut || value != nil && strings.HasSuffix(*value, cutMark)
-			record = append(record, value)
-		}
-		if cut && !forPeople { // a replay would load the truncated value
-			w.Cut++
-			return nil
-		}
-		split, position, code := fmt.Sprint(r.Split), r.Position(), string(r.Code)
-		w.Rows++
-		record = append(record, &split, &position, &r.Column, &code, new(r.PlaceAndCause()))
-		if forPeople {
-			record = append(record, &r.Raw)
-		}
-		for _, value := range record {
-			if value != nil && formula.Is([]byte(*value)) {
-				w.Formulas++
-			}
-		}
-		return write(out, record)
-	}
+// CanReplayDirty reports whether ReplayDirty takes the dirty rows of the selected table. It does not take those of a sync,
+// because the next sync would undo the replay.
+func (r *Run) CanReplayDirty(ctx context.Context) (can bool, err error) {
+	can, err = dirtyrows.CanReplay(ctx, r.handle)
+	return can, exported(err)
 }
 
-// writeInertRecord is writeRecord with formulas turned into text.
-func writeInertRecord(out *bufio.Writer, values []*string) error {
-	for i, value := range values {
-		if value != nil {
-			values[i] = new(formula.Escape(*value))
-		}
-	}
-	return writeRecord(out, values)
-}
-
-// writeRecord writes one line.
-func writeRecord(out *bufio.Writer, values []*string) error {
-	var line []byte
-	for i, value := range values {
-		if i > 0 {
-			line = append(line, ',')
-		}
-		if value != nil {
-			line = append(append(append(line, '"'), strings.ReplaceAll(*value, `"`, `""`)...), '"')
-		}
-	}
-	_, err := out.Write(append(line, '\n'))
-	return err
+func publicDirtyReplay(v dirtyrows.Replayed) DirtyReplay {
+	return DirtyReplay{DirtyExport: (*DirtyExport)(v.Exported), Job: v.Job, Variables: v.Variables, Changed: v.Changed,
+		Command: v.Command, IsKept: v.IsKept, IsUnfinished: v.IsUnfinished}
 }

@@ -1,15 +1,8 @@
 package client
 
 import (
-	"cmp"
-	"maps"
-	"slices"
-	"strings"
-
-	"github.com/weft-hadoop/weft/am/tables"
-	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
-	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/client/internal/jobedit"
+	"github.com/weft-hadoop/weft/client/internal/outline"
 )
 
 // RuleEditor changes the rules in a text. It adds and removes names of tables, but leaves the patterns and the settings
@@ -19,428 +12,61 @@ type RuleEditor struct {
 	Catalogue *Catalogue
 	// Load reads the text. It is called again after changes.
 	Load func(*JobText) (*Outline, error)
-
-	rules []Rule
-}
-
-func rulePath(i int) JobPath { return ContentPath("tables", i) }
-
-// find returns the tables with these labels, as the text now assigns them.
-func (e *RuleEditor) find(labels []string) (found, all []SourceTable, err error) {
-	o, err := e.Load(e.Text)
-	if err != nil {
-		return nil, nil, err
-	}
-	e.rules = o.Rules()
-	all, _ = e.Catalogue.Tables(o) // the change may be the cure of a refused rule
-	wanted := make(map[string]bool, len(labels))
-	for _, label := range labels {
-		wanted[label] = true
-	}
-	for _, t := range all {
-		if wanted[t.Label] {
-			found = append(found, t)
-		}
-	}
-	if len(found) < len(wanted) {
-		return nil, nil, refuseDraft("choose tables", "reload the list", "the source has no such table")
-	}
-	return found, all, nil
-}
-
-func hasSettings(r Rule) bool { return r.As != "" || len(r.Reader)+len(r.Writer)+len(r.Transforms) > 0 }
-
-// entries returns the items of "match" as they are written.
-func (e *RuleEditor) entries(rule int) []*JobNode {
-	n := e.Text.Get(rulePath(rule).To("match"))
-	if n != nil && n.Kind != jsontree.Array {
-		return []*JobNode{n}
-	}
-	return cmp.Or(n, &JobNode{}).Items
-}
-
-func entryOf(t SourceTable) string { return Literal(tables.Entry(t.Table)) }
-
-// naming returns the indices of the entries of a rule that are names of these tables. A rule with several schemas
-// names no single table.
-func (e *RuleEditor) naming(rule int, list []SourceTable) (indices []int) {
-	if len(e.rules[rule].Schemas) > 1 {
-		return nil
-	}
-	entries, places := e.entries(rule), make(map[string]int)
-	for i, n := range entries {
-		places[strings.ToLower(n.Text)] = i
-	}
-	for i, n := range entries {
-		places[n.Text] = i
-	}
-	for _, t := range list {
-		i, found := places[entryOf(t)]
-		if !found {
-			i, found = places[strings.ToLower(entryOf(t))]
-		}
-		if found {
-			indices = append(indices, i)
-		}
-	}
-	return slices.Compact(slices.Sorted(slices.Values(indices)))
-}
-
-// fewEdits is how many entries of a list are changed one by one. More are written anew, without the comments among them.
-const fewEdits = 20
-
-// changeEntries removes some entries of a rule and adds others. A rule without entries is removed.
-func (e *RuleEditor) changeEntries(rule int, remove []int, add []SourceTable) (err error) {
-	path, entries := rulePath(rule).To("match"), e.entries(rule)
-	switch changes := len(remove) + len(add); {
-	case changes == 0:
-		return nil
-	case len(remove) == len(entries) && len(add) == 0:
-		return e.Text.Remove(rulePath(rule))
-	case changes <= fewEdits && e.Text.Get(path).Kind == jsontree.Array:
-		for i, t := range add {
-			err = cmp.Or(err, e.Text.Insert(path, len(entries)+i, entryOf(t)))
-		}
-		for _, i := range slices.Backward(remove) {
-			err = cmp.Or(err, e.Text.Remove(path.To(i)))
-		}
-		return err
-	}
-	var list []any
-	for i, n := range entries {
-		if _, isRemoved := slices.BinarySearch(remove, i); !isRemoved {
-			list = append(list, JobRaw(e.Text.text[n.Start:n.End]))
-		}
-	}
-	for _, t := range add {
-		list = append(list, entryOf(t))
-	}
-	return e.Text.Set(path, list)
-}
-
-// byRule calls do for the tables of each rule and schema, from the last rule to the first, so that do may add and
-// remove rules at that place.
-func byRule(list []SourceTable, do func(rule int, list []SourceTable) error) error {
-	type place struct {
-		rule   int
-		schema string
-	}
-	groups := make(map[place][]SourceTable)
-	for _, t := range list {
-		groups[place{t.Rule, t.In}] = append(groups[place{t.Rule, t.In}], t)
-	}
-	for _, p := range slices.SortedFunc(maps.Keys(groups), func(a, b place) int { return cmp.Or(b.rule-a.rule, cmp.Compare(a.schema, b.schema)) }) {
-		if err := do(p.rule, groups[p]); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// newRule returns a rule for tables of one schema. It has the settings of the rule like, unless that is -1.
-func (e *RuleEditor) newRule(list []SourceTable, like int) JobObject {
-	var names []any
-	for _, t := range list {
-		names = append(names, entryOf(t))
-	}
-	rule := JobObject{"match", names}
-	if len(names) == 1 {
-		rule[1] = names[0]
-	}
-	if list[0].In != "" {
-		rule = append(rule, "schema", Literal(namepattern.Escape(list[0].In)))
-	}
-	for _, key := range []string{"optional", "as", "reader", "writer", "transform"} {
-		if raw := e.Text.Raw(rulePath(like).To(key)); raw != "" {
-			rule = append(rule, key, raw)
-		}
-	}
-	return rule
-}
-
-// listRule returns the last rule before end that only names tables of a schema, and that skips or takes them; or -1.
-func (e *RuleEditor) listRule(end int, schema string, skips bool) int {
-	for i, r := range slices.Backward(e.rules[:end]) {
-		isPattern := func(entry string) bool { return entry == job.MatchAll || namepattern.IsRegexp(entry) }
-		if r.Skip == skips && !r.Optional && !hasSettings(r) && slices.Equal(tables.Schemas(e.rules[i:i+1]), []string{schema}) && !slices.ContainsFunc(r.Match, isPattern) {
-			return i
-		}
-	}
-	return -1
-}
-
-// unname removes the names of tables from the rules that have them and fit.
-func (e *RuleEditor) unname(labels []string, fits func(Rule) bool) (found []SourceTable, err error) {
-	for {
-		before := e.Text.String()
-		if found, _, err = e.find(labels); err != nil {
-			return nil, err
-		}
-		err = byRule(found, func(rule int, list []SourceTable) error {
-			if rule < 0 || !fits(e.rules[rule]) {
-				return nil
-			}
-			return e.changeEntries(rule, e.naming(rule, list), nil)
-		})
-		if err != nil || e.Text.String() == before {
-			return found, err
-		}
-	}
 }
 
 // Select makes the job move the tables with these labels.
 func (e *RuleEditor) Select(labels []string) error {
-	return e.requiring(func() error { return e.selectTables(labels) })
-}
-
-// requiring makes a change, and undoes what Deselect has done to the rules of the tables that it selects again. An
-// optional rule would let a renamed table pass without its masks. A rule stays optional if it would be refused otherwise.
-func (e *RuleEditor) requiring(change func() error) error {
-	_, all, err := e.find(nil)
-	if err != nil {
-		return err
-	}
-	skipped := make(map[string]bool)
-	for _, t := range all {
-		if t.Skipped {
-			skipped[t.Label] = true
-		}
-	}
-	if err := change(); err != nil || !slices.ContainsFunc(e.rules, func(r Rule) bool { return r.Optional }) {
-		return err
-	}
-	if _, all, err = e.find(nil); err != nil {
-		return err
-	}
-	returned := slices.DeleteFunc(all, func(t SourceTable) bool { return !t.IsSelected() || !skipped[t.Label] })
-	return byRule(returned, func(rule int, list []SourceTable) error {
-		if r := e.rules[rule]; !r.Optional || !hasSettings(r) || len(e.naming(rule, list)) == 0 {
-			return nil
-		}
-		trial := slices.Clone(e.rules[:rule+1])
-		for i := range trial {
-			trial[i].Optional = i < rule
-		}
-		if _, refused := tables.Assign(trial, e.Catalogue.schemas); refused != nil {
-			return nil
-		}
-		return e.Text.Remove(rulePath(rule).To("optional"))
-	})
-}
-
-func (e *RuleEditor) selectTables(labels []string) error {
-	found, err := e.unname(labels, func(r Rule) bool { return r.Skip })
-	if err != nil {
-		return err
-	}
-	// A table that a pattern skips gets a rule before it, with the settings that it would have without that pattern.
-	unskipped := slices.Clone(e.rules)
-	for i := range unskipped {
-		if unskipped[i].Skip {
-			unskipped[i].Match = nil
-		}
-	}
-	var added []JobObject
-	if skipped := slices.DeleteFunc(slices.Clone(found), func(t SourceTable) bool { return !t.Skipped }); len(skipped) > 0 {
-		all, _ := tables.Assign(unskipped, e.Catalogue.schemas)
-		next := make(map[string]int)
-		for _, t := range all {
-			next[t.Label] = t.Rule
-		}
-		for i := range skipped {
-			skipped[i].Rule = next[skipped[i].Label]
-		}
-		_ = byRule(skipped, func(like int, list []SourceTable) error { // this function has no error
-			added = append(added, e.newRule(list, like))
-			return nil
-		})
-	}
-	err = byRule(found, func(rule int, list []SourceTable) error {
-		if rule >= 0 {
-			return nil
-		} else if i := e.listRule(len(e.rules), list[0].In, false); i >= 0 {
-			return e.changeEntries(i, nil, list)
-		}
-		return e.Text.Insert(ContentPath("tables"), e.Text.Get(ContentPath("tables")).Len(), e.newRule(list, -1))
-	})
-	for _, rule := range added {
-		err = cmp.Or(err, e.Text.Insert(ContentPath("tables"), slices.IndexFunc(e.rules, func(r Rule) bool { return r.Skip }), rule))
-	}
-	return err
+	return exported(e.internal().Select(labels))
 }
 
 // Deselect makes the job leave out the tables with these labels. A rule with settings stays and becomes optional, so
 // that a table has its masks again when it is selected again.
 func (e *RuleEditor) Deselect(labels []string) error {
-	found, err := e.unname(labels, func(r Rule) bool { return !r.Skip && !hasSettings(r) })
-	if err != nil {
-		return err
-	}
-	found = slices.DeleteFunc(found, func(t SourceTable) bool { return !t.IsSelected() })
-	first := len(e.rules)
-	err = byRule(found, func(rule int, list []SourceTable) error {
-		if first = rule; len(e.naming(rule, list)) == 0 {
-			return nil
-		}
-		return e.Text.Set(rulePath(rule).To("optional"), true)
-	})
-	for i := range found {
-		found[i].Rule = first
-	}
-	return cmp.Or(err, byRule(found, func(_ int, list []SourceTable) error {
-		if i := e.listRule(first, list[0].In, true); i >= 0 {
-			return e.changeEntries(i, nil, list)
-		}
-		return e.Text.Insert(ContentPath("tables"), first, append(e.newRule(list, -1), "skip", true))
-	}))
+	return exported(e.internal().Deselect(labels))
 }
 
 // SelectAll selects or leaves out all tables, also future ones, by the pattern "*". It selects no views.
 func (e *RuleEditor) SelectAll(selects bool) error {
-	_, all, err := e.find(nil)
-	if err != nil {
-		return err
-	}
-	isAll := func(r Rule) bool {
-		return !r.Skip && len(r.Schemas) == 0 && slices.Equal(r.Match, []string{job.MatchAll})
-	}
-	switch i := slices.IndexFunc(e.rules, isAll); {
-	case selects && i < 0 && slices.Contains(tables.Schemas(e.rules), ""):
-		err = e.AddPattern(job.MatchAll, false)
-	case !selects && i >= 0 && !hasSettings(e.rules[i]):
-		err = e.RemoveRule(i)
-	}
-	var labels []string
-	for _, t := range all {
-		if !t.IsView || !selects {
-			labels = append(labels, t.Label)
-		}
-	}
-	if err != nil {
-		return err
-	} else if selects {
-		return e.Select(labels)
-	}
-	return e.Deselect(labels)
+	return exported(e.internal().SelectAll(selects))
 }
 
 // AddPattern adds a rule for a list of names and patterns, as CopyOptions.Tables has them. One that skips comes before
 // all rules that it would otherwise follow in vain. One that selects comes last.
 func (e *RuleEditor) AddPattern(list string, skips bool) error {
-	_, _, err := e.find(nil)
-	if err != nil {
-		return err
-	}
-	entries := patterns([]string{list})
-	if slices.Contains(entries, "") {
-		return refuseDraft("pattern", "write a name, or a pattern such as order_*", "it is empty")
-	}
-	rule, at := JobObject{"match", entries}, len(e.rules)
-	if len(entries) == 1 {
-		rule[1] = entries[0]
-	}
-	if schemas := tables.Schemas(e.rules); len(schemas) == 1 && schemas[0] != "" {
-		rule = append(rule, "schema", e.Text.Raw(rulePath(0).To("schema")))
-	}
-	if skips {
-		rule, at = append(rule, "skip", true), 0
-	}
-	if err := e.Text.Insert(ContentPath("tables"), at, rule); err != nil {
-		return err
-	}
-	_, _, err = e.find(nil)
-	return err
+	return exported(e.internal().AddPattern(list, skips))
 }
 
 // RemoveRule removes a rule with its settings.
 func (e *RuleEditor) RemoveRule(index int) error {
-	return e.requiring(func() error { return e.Text.Remove(rulePath(index)) })
+	return exported(e.internal().RemoveRule(index))
 }
 
 // OwnRule returns the index of a rule for this table alone, or for the tables that are merged with it. If there is none,
 // it adds one with the settings that the table has, before the rule that takes it.
 func (e *RuleEditor) OwnRule(label string) (int, error) {
-	found, all, err := e.find([]string{label})
-	if err != nil {
-		return 0, err
-	}
-	t := found[0]
-	if !t.IsSelected() {
-		return 0, refuseDraft(label, "select it first", "the job does not move this table")
-	}
-	isShared := slices.ContainsFunc(all, func(other SourceTable) bool { return other.Rule == t.Rule && other.Label != label })
-	if r := e.rules[t.Rule]; r.As != "" || !isShared && !slices.Contains(r.Match, job.MatchAll) {
-		return t.Rule, nil
-	}
-	rule := e.newRule(found, t.Rule)
-	skipped := slices.DeleteFunc(all, func(other SourceTable) bool { return !other.Skipped })
-	if len(e.naming(t.Rule, skipped)) > 0 { // Deselect has made the old rule optional for another table
-		rule = withoutKey(rule, "optional")
-	}
-	if err := e.changeEntries(t.Rule, e.naming(t.Rule, found), nil); err != nil {
-		return 0, err
-	}
-	return t.Rule, e.Text.Insert(ContentPath("tables"), t.Rule, rule)
+	result, err := e.internal().OwnRule(label)
+	return result, exported(err)
 }
 
-func withoutKey(o JobObject, key string) (rest JobObject) {
-	for pair := range slices.Chunk(o, 2) {
-		if pair[0] != key {
-			rest = append(rest, pair...)
-		}
-	}
-	return rest
+// SourceSchema returns the schema that the last rule names plainly. It is empty for that of the connection.
+func (t *JobText) SourceSchema() string { return jobedit.SourceSchema(&t.text) }
+
+// SelectSchema replaces the rules by one for all tables of a schema. It refuses to drop masks and filters.
+func (t *JobText) SelectSchema(schema string) error {
+	return exported(jobedit.SelectSchema(&t.text, schema))
 }
 
-// growthKey is the setting that makes a reader incremental.
-const growthKey = "increColumn"
+// HasTableTransforms reports whether a rule changes columns or filters rows.
+func (t *JobText) HasTableTransforms() bool { return jobedit.HasTableTransforms(&t.text) }
 
-// Growth returns the column by which the tables of a rule are read incrementally, or "". The rule -1 is the job.
-func (t *JobText) Growth(rule int) string {
-	if n := t.Get(rulePath(rule).To("reader", growthKey)); n != nil {
-		if n.Kind == jsontree.Null {
-			return ""
-		}
-		return n.Text
-	}
-	return t.Text(ContentPath("reader", "parameter", growthKey))
-}
-
-// SetGrowth makes the tables of a rule incremental, or full if column is empty. The rule -1 is the job.
-func (t *JobText) SetGrowth(rule int, column string) error {
-	path := rulePath(rule).To("reader", growthKey)
-	if rule < 0 {
-		path = ContentPath("reader", "parameter", growthKey)
-	}
-	switch column = Literal(column); {
-	case rule >= 0 && column == t.Growth(-1):
-		return cmp.Or(t.Remove(path), t.removeEmpty(rulePath(rule).To("reader")))
-	case rule >= 0 && column == "":
-		return t.Set(path, nil)
-	case column == "":
-		return t.Remove(path)
-	}
-	return t.Set(path, column)
-}
-
-// ReaderSetting returns a setting of the reader as it holds for the tables of a rule.
-func (t *JobText) ReaderSetting(rule int, key string) string {
-	return cmp.Or(t.Text(rulePath(rule).To("reader", key)), t.Text(ContentPath("reader", "parameter", key)))
-}
-
-// SetReaderSetting gives the tables of a rule a setting of their own. An empty value removes it.
-func (t *JobText) SetReaderSetting(rule int, key, value string) error {
-	reader := rulePath(rule).To("reader")
-	if value == "" {
-		return cmp.Or(t.Remove(reader.To(key)), t.removeEmpty(reader))
-	}
-	return t.Set(reader.To(key), Literal(value))
-}
-
-// removeEmpty removes an object or a list that has nothing in it.
-func (t *JobText) removeEmpty(path JobPath) error {
-	if n := t.Get(path); n != nil && (n.Kind == jsontree.Object || n.Kind == jsontree.Array) && n.Len() == 0 {
-		return t.Remove(path)
-	}
-	return nil
+// internal returns an editor for one change. Each change begins by loading the text, so the editor keeps nothing.
+func (e *RuleEditor) internal() *jobedit.RuleEditor {
+	return &jobedit.RuleEditor{Text: &e.Text.text, Catalogue: convertPointer(e.Catalogue, Catalogue.internal),
+		Load: func() (*outline.Outline, error) {
+			loaded, err := e.Load(e.Text)
+			if err != nil {
+				return nil, err
+			}
+			return loaded.outline, nil
+		}}
 }

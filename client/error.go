@@ -1,15 +1,9 @@
 package client
 
 import (
-	"cmp"
-	"errors"
-	"fmt"
-
-	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/secretmask"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -52,46 +46,24 @@ func (e *Error) Error() string { return e.Message }
 // Unwrap returns the cause, for errors.Is. The text of the cause may have secrets.
 func (e *Error) Unwrap() error { return e.cause }
 
-// usageError refuses what the caller has asked for.
-func usageError[H remedy.Text](subject string, hint H, format string, args ...any) error {
-	problem := errcode.New(errcode.Usage, subject, fmt.Errorf(format, args...))
-	problem.Hint, problem.Advice = remedy.AsAdvice(hint).Fields()
-	return problem
+// exported returns the error of an internal package as an Error, or nil. Each error that leaves this package passes it.
+func exported(err error) error {
+	switch e := err.(type) { // an error that only wraps one of these needs its own message
+	case nil, *Error: // the latter comes from a function of the caller
+		return err
+	case *apierror.Error:
+		return new(publicError(*e))
+	}
+	return exported(apierror.From(err, nil))
 }
 
-// publicError returns err as an Error, or nil. mask is nil if no secret is known yet.
-func publicError(err error, mask *secretmask.Masker) error {
-	if err == nil {
-		return nil
-	}
-	mask = cmp.Or(mask, new(secretmask.Masker))
-	if mistakes, ok := errors.AsType[*backend.DiagnosticsError](err); ok {
-		mistakes.List = spellDiagnostics(mistakes.List)
-	}
-	r := errcode.ReportOf(err)
-	e := &Error{Code: r.Code, ExitCode: r.Exit, Retry: errcode.RetryOf(err), Message: mask.Text(r.Message), cause: err}
-	if mistakes, ok := errors.AsType[*backend.DiagnosticsError](err); ok {
-		e.Code, e.ExitCode, e.Diagnostics = mistakes.First().Code, errcode.ExitUsage, mistakes.List
-		e.Retry = RetryCannotHelp
-		r.Hint, r.Advice = mistakes.First().Hint, mistakes.First().Advice
-	}
-	if checks, ok := errors.AsType[*backend.ChecksError](err); ok {
-		e.Code, e.ExitCode, e.Checks = checks.First.Code, errcode.ExitOf(checks.First.Code), checks.Results
-		e.Retry = checks.Retry()
-		r.Hint, r.Advice = checks.First.Hint, checks.First.Advice
-	}
-	e.Hint, e.Advice = remedy.Masked(r.Hint, r.Advice, mask.Text)
-	for _, note := range r.Notes {
-		e.Notes = append(e.Notes, mask.Text(note))
-	}
-	return e
+// end ends an operation, and turns the error of its call into an Error.
+func end(op *operation.Op, err *error) {
+	op.End(err)
+	*err = exported(*err)
 }
 
-// sessionError is publicError with the hint in the words of the session's front end.
-func sessionError(err error, s *backend.Session) error {
-	err = publicError(err, s.Mask)
-	if e, ok := errors.AsType[*Error](err); ok {
-		e.Hint, e.Advice = s.FrontEnd().Respell(e.Hint, e.Advice)
-	}
-	return err
+func publicError(v apierror.Error) Error {
+	return Error{Code: v.Code, ExitCode: v.ExitCode, Retry: v.Retry, Message: v.Message, Notes: v.Notes, Hint: v.Hint,
+		Advice: v.Advice, Diagnostics: v.Diagnostics, Checks: v.Checks, cause: v.Cause}
 }

@@ -1,17 +1,11 @@
 package client
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/run/checkpoint"
-	"github.com/weft-hadoop/weft/internal/run/errcode"
-	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 )
 
 // FindOptions say where to look for a run.
@@ -35,125 +29,11 @@ type FindOptions struct {
 // forgotten, as long as that has its folder. The code of an unknown run is E6004, or E2205 if the cluster
 // had to be asked and none is configured. The id of a table's run finds its parent, as with [Run.WithTable].
 func (c *Client) Find(ctx context.Context, id string, o FindOptions) (*Run, error) {
-	run, err := c.findByID(ctx, id, o)
-	if problem, ok := errors.AsType[*Error](err); !ok || !o.OrJob || problem.Code != string(errcode.UnknownApp) && problem.Code != string(errcode.NoHadoopConf) {
-		return run, err
-	}
-	runs, _ := c.runsOfJob(ctx, id, o)
-	if len(runs) == 0 { // the first error says more
-		return nil, err
-	}
-	return c.chooseRunOfJob(ctx, id, runs, o)
+	result, err := runhandle.Find(ctx, c.env, id, o.internal())
+	return publicRun(result), exported(err)
 }
 
-func (c *Client) findByID(ctx context.Context, id string, o FindOptions) (run *Run, err error) {
-	if parent, _, isTable := job.CutTableRun(id); isTable {
-		if run, err = c.findByID(ctx, parent, o); err != nil {
-			return nil, err
-		}
-		return run.WithTable(id), nil
-	}
-	op := c.begin(job.ID(id))
-	defer op.end(&err)
-	op.OfferNotedKeytabs(id)
-	switch {
-	case o.Staging != "" && o.Backend == Local:
-		return nil, errcode.New(errcode.Usage, "run "+id, errors.New("--staging and --state-dir exclude each other"))
-	case o.Staging != "" || o.Backend != "":
-		return op.findAt(ctx, place{cmp.Or(o.Backend, c.Cluster()), o.Staging}, id, o.Wait)
-	}
-	here, err := op.findAt(ctx, place{backend: Local}, id, 0)
-	switch {
-	case isUnknownRun(err) || err != nil && o.ClusterFirst:
-		there, clusterErr := op.findAt(ctx, op.client.siteCluster(), id, o.Wait)
-		if isUnknownRun(err) && op.hasNoCluster(clusterErr) {
-			problem := errcode.New(errcode.NoHadoopConf, "run "+id, fmt.Errorf("%s has no such run, and no cluster is configured", c.stateDir))
-			problem.Hint = "weft list --all shows the local runs; for a run on a cluster, set HADOOP_CONF_DIR, or add --cluster kubernetes"
-			return nil, problem
-		}
-		return there, clusterErr
-	case err != nil:
-		return nil, err
-	case o.ClusterFirst:
-		return op.preferCluster(ctx, here)
-	}
-	if err := op.refuseAmbiguousRun(ctx, id); err != nil {
-		return nil, err
-	}
-	return here, nil
-}
-
-// findPause is the interval at which an unknown run is looked for.
-const findPause = 300 * time.Millisecond
-
-// findAt finds a run in one place. On a cluster it waits for an unknown run.
-func (op *operation) findAt(ctx context.Context, at place, id string, wait time.Duration) (run *Run, err error) {
-	err = op.withBackend(at, func(b backend.Backend) error {
-		found, err := b.Find(ctx, id)
-		for start := time.Now(); isUnknownRun(err) && at.backend != Local && time.Since(start) < wait; {
-			if retry.Sleep(ctx, findPause) != nil {
-				return context.Cause(ctx)
-			}
-			found, err = b.Find(ctx, id)
-		}
-		if err == nil {
-			run = op.newRun(at, found)
-			op.Run = run.ID
-		}
-		return err
-	})
-	return run, err
-}
-
-func isUnknownRun(err error) bool {
-	problem, ok := errors.AsType[*errcode.Error](err)
-	return ok && problem.Code == errcode.UnknownApp
-}
-
-// ambiguityTimeout limits how long a local run waits for a cluster that is down.
-const ambiguityTimeout = 15 * time.Second
-
-// preferCluster returns the run of the cluster that has the id of a local run, or else the local run. It does not
-// guess if the cluster cannot be asked: the result of the wrong run could be taken for a success.
-func (op *operation) preferCluster(ctx context.Context, here *Run) (*Run, error) {
-	ctx, cancel := context.WithTimeout(ctx, ambiguityTimeout)
-	defer cancel()
-	there, err := op.findAt(ctx, op.client.siteCluster(), here.ID, 0)
-	hint := "--state-dir " + op.client.stateDir + " selects the local run with this id"
-	switch {
-	case isUnknownRun(err) || op.hasNoCluster(err):
-		return here, nil
-	case err != nil:
-		problem := errcode.New(errcode.ReportOf(err).Code, "ask the cluster for run "+here.ID, err)
-		problem.Hint = hint
-		return nil, problem
-	}
-	op.Log.Info("this is the run of the cluster", "hint", hint)
-	return there, nil
-}
-
-// refuseAmbiguousRun refuses a run id of this machine that the cluster knows too.
-func (op *operation) refuseAmbiguousRun(ctx context.Context, id string) error {
-	if !clusters[op.client.Cluster()].IsConfigured(op.Session) {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, ambiguityTimeout)
-	defer cancel()
-	there := false
-	err := op.withRoot(ctx, op.client.siteCluster(), func(root checkpoint.Root) error {
-		_, err := root.Run(id).Spec(ctx)
-		if there = err == nil || errors.Is(err, checkpoint.ErrCorrupt); there {
-			return nil
-		}
-		return backend.IgnoreMissing(err)
-	})
-	switch {
-	case there && err == nil:
-		problem := errcode.New(errcode.Usage, "run "+id, errors.New("this machine and the cluster both have a run with this id"))
-		problem.Hint = "--state-dir ~/.weft selects the local run, --staging " + op.client.siteCluster().staging + " that of the cluster"
-		return problem
-	case err != nil:
-		op.Log.Warn("weft could not ask the cluster whether it has a run with this id too", "run", id, "err", err)
-	}
-	return nil
+func (o FindOptions) internal() runhandle.FindOptions {
+	return runhandle.FindOptions{Backend: operation.Backend(o.Backend), Staging: o.Staging,
+		ClusterFirst: o.ClusterFirst, Wait: o.Wait, OrJob: o.OrJob, ActiveFirst: o.ActiveFirst}
 }

@@ -1,18 +1,9 @@
 package client
 
 import (
-	"cmp"
-	"errors"
-	"maps"
-	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
-	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/jobfile"
-	"github.com/weft-hadoop/weft/internal/jobfile/diag"
-	"github.com/weft-hadoop/weft/internal/run/errcode"
-	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -62,8 +53,6 @@ type LoadOptions struct {
 	Secrets map[string]string
 	// Argument stands for the file in the commands that hints name. The default is its name.
 	Argument string
-
-	isScheduled bool // see jobfile.Options
 }
 
 // Job is a job file without mistakes. It can be checked, planned and started many times.
@@ -73,89 +62,93 @@ type Job struct {
 	// Diagnostics are the warnings and notes about the file.
 	Diagnostics []Diagnostic
 
-	spec    *job.Spec // with references to secrets
-	secrets map[string]string
-	table   string // see WithTable
-
-	// file and options are the arguments of Load. They are empty in a detached process.
-	file    string
-	options LoadOptions
-
-	mayBeCut                     bool // see LoadOptions
-	usesClock, usesPreviousStart bool
-	// clockDates is job.Start.ClockDates.
-	clockDates []string
+	job *jobload.Job
 }
-
-// UsesClock reports whether the job has taken ${today}, ${yesterday} or ${now} from the clock, or from LoadOptions.Now.
-func (j *Job) UsesClock() bool { return j.usesClock }
-
-// UsesPreviousStart reports whether the job has ${previousStart}, and no parameter gives it.
-func (j *Job) UsesPreviousStart() bool { return j.usesPreviousStart }
-
-// Spec returns the job with its defaults, and with masked secrets.
-func (j *Job) Spec() *Spec { return (*Spec)(j.spec.Masked()) }
 
 // Load reads a job file of weft, FlinkX or DataX. It connects to nothing and resolves no secrets. If the file
 // has mistakes, Error.Diagnostics lists them all.
 func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
-	switch o.Dialect {
-	case "", plugins.DialectNative, plugins.DialectFlinkX, plugins.DialectDataX:
-	default:
-		return nil, publicError(errcode.New(errcode.Usage, "--dialect "+string(o.Dialect), errors.New("want native, flinkx or datax")), nil)
-	}
-	how := jobfile.Options{Params: o.Params, Registry: c.registry, Site: c.config.Site, Strict: o.Strict, Poll: o.Poll, MayPoll: o.MayPoll,
-		Getenv: c.config.Getenv, Dialect: o.Dialect, IsScheduled: o.isScheduled, CheckTimes: scheduler.CheckTimes}
-	j := &Job{secrets: maps.Clone(o.Secrets), file: file, options: o, mayBeCut: o.MayBeCut}
-	how.UsesClock = &j.usesClock
-	how.PreviousStart, how.UsesPreviousStart = o.PreviousStart, &j.usesPreviousStart
-	how.ClockDates = &j.clockDates
-	how.Now = o.PlannedTime
-	if !o.Now.IsZero() {
-		how.Now = o.Now
-		how.DayZone = o.Now.Location()
-	}
-	if o.Text == nil {
-		j.spec, j.Diagnostics = jobfile.Load(file, how)
-	} else {
-		j.spec, j.Diagnostics = jobfile.Parse(file, o.Text, how)
-	}
-	if diag.Failed(j.Diagnostics) {
-		return nil, publicError(&backend.DiagnosticsError{What: file, List: j.Diagnostics}, nil)
-	}
-	j.Diagnostics = spellDiagnostics(j.Diagnostics)
-	if !frontEndOfFile(file).HasFile() {
-		j.spec.Transforms = job.WithoutPlaces(j.spec.Transforms) // errors name no line of a job that the user has not seen
-	}
-	j.spec.Name = cmp.Or(o.Name, j.spec.Name)
-	j.Name, j.spec.AcceptDeleted = j.spec.Name, o.AcceptDeleted
-	j.spec.Setting.Rebuild = append(j.spec.Setting.Rebuild, o.Rebuild...)
-	j.spec.Setting.Prune = j.spec.Setting.Prune || o.Prune
-	if j.spec.IsDataOnly() && (j.spec.Setting.Prune || len(j.spec.Setting.Rebuild) > 0) {
-		return nil, usageError("--data-only", "remove --prune and --rebuild. The migrations of the application change its tables", "it changes no definition")
-	}
-	if o.Argument != "" {
-		j.spec.Arguments = o.Argument + strings.TrimPrefix(j.spec.Arguments, job.ShellWord(file))
-	}
-	if o.From != "" || o.Until != "" {
-		j.spec.Range = &job.Range{From: o.From, Until: o.Until}
-	}
-	j.spec.Route, j.spec.TeamFile = routeOf(j.spec), teamFileOf(file)
-	if d := (job.Decisions{AllowMassDelete: o.AllowMassDelete, TakeOver: o.TakeOver, ReplaceOldDay: o.ReplaceOldDay, OnGap: o.OnGap}); d != (job.Decisions{}) {
-		if err := checkDecisions(c.registry, j.spec, d); err != nil {
-			return nil, publicError(err, nil)
-		}
-		j = j.withDecisions(d)
-	}
-	return j, nil
+	result, err := jobload.Load(c.env, file, jobload.Options(o))
+	return publicJob(result), exported(err)
 }
 
-// use makes a job that of the operation. It returns a copy of its spec, also with an error.
-func (op *operation) use(j *Job) (*job.Spec, error) {
-	spec := *j.spec
-	op.Secrets = j.secrets
-	op.UseFrontEndOf(&spec)
-	op.KeepWarnings(j.Diagnostics)
-	op.OfferKeytabs(&spec)
-	return &spec, cmp.Or(op.CompleteDirty(&spec), checkSelection(&spec, j.table))
+// WithTable returns the job for some of its many tables: a name, or a pattern as in a rule. Check, Plan and the calls
+// for positions then cover only these tables. Start refuses such a job.
+func (j *Job) WithTable(pattern string) *Job {
+	return publicJob(j.internal().WithTable(pattern))
+}
+
+// SyncPermission lifts a guard of a sync. It is named after its key in the writer's setting sync.
+type SyncPermission string
+
+// The permissions.
+const (
+	PermitTakeOver   SyncPermission = "takeOver"
+	PermitMassDelete SyncPermission = "allowMassDelete"
+)
+
+// WithPermission returns a copy of the job in which every table that syncs has a permission. The copy does not
+// repeat itself, because the guard would stay off in all rounds.
+func (j *Job) WithPermission(p SyncPermission) (*Job, error) {
+	result, err := j.internal().WithPermission(jobload.SyncPermission(p))
+	return publicJob(result), exported(err)
+}
+
+// WithRebuild returns a copy of the job that builds these tables anew. The copy does not repeat itself, because a
+// repeated run of the job may still be active.
+func (j *Job) WithRebuild(tables ...string) *Job {
+	return publicJob(j.internal().WithRebuild(tables...))
+}
+
+// JobSummary is what a list shows of a job file.
+type JobSummary struct {
+	Name string
+	// Source and Target are the names of connections, or else of plugins.
+	Source, Target string
+	// From and To are empty if the job cannot be loaded.
+	From, To Endpoint
+	// MayAppend says that no setting is known to keep a second run from adding the same rows again.
+	MayAppend bool
+	// Mistakes counts the errors of the file. NeedsParams says that a variable has no value, which is no mistake.
+	Mistakes    int
+	NeedsParams bool
+}
+
+// Summarize describes a job file, also one with mistakes. It returns nil for a text that is not meant as a job.
+func (c *Client) Summarize(file string, text []byte) *JobSummary {
+	return convertPointer(jobload.Summarize(c.env, file, text), publicJobSummary)
+}
+
+// UsesClock reports whether the job has taken ${today}, ${yesterday} or ${now} from the clock, or from LoadOptions.Now.
+func (j *Job) UsesClock() bool { return j.job.UsesClock }
+
+// UsesPreviousStart reports whether the job has ${previousStart}, and no parameter gives it.
+func (j *Job) UsesPreviousStart() bool { return j.job.UsesPreviousStart }
+
+// Spec returns the job with its defaults, and with masked secrets.
+func (j *Job) Spec() *Spec { return (*Spec)(j.job.Spec.Masked()) }
+
+// HasTables reports whether the job has many tables.
+func (j *Job) HasTables() bool { return j.job.Spec.HasTables() }
+
+func publicJobSummary(v jobload.Summary) JobSummary {
+	return JobSummary{Name: v.Name, Source: v.Source, Target: v.Target, From: Endpoint(v.From), To: Endpoint(v.To),
+		MayAppend: v.MayAppend, Mistakes: v.Mistakes, NeedsParams: v.NeedsParams}
+}
+
+func publicJob(loaded *jobload.Job) *Job {
+	if loaded == nil {
+		return nil
+	}
+	return &Job{Name: loaded.Name, Diagnostics: loaded.Diagnostics, job: loaded}
+}
+
+// internal returns the loaded job with the public fields as they are now. nil stays nil.
+func (j *Job) internal() *jobload.Job {
+	if j == nil {
+		return nil
+	}
+	loaded := *j.job
+	loaded.Name, loaded.Diagnostics = j.Name, j.Diagnostics
+	return &loaded
 }

@@ -1,97 +1,103 @@
 package client
 
 import (
-	"bytes"
-	"cmp"
-	"encoding/json"
-	"fmt"
-	"maps"
-	"slices"
-	"strings"
-
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// object is a JSON object whose members keep their order.
-type object []member
+// JobObject is a new object whose members keep their order. Keys and values alternate.
+type JobObject []any
 
-// block is an object with one member on each line.
-type block object
+// JobRaw is a new value that is written as it is, such as ${n}.
+type JobRaw string
 
-type member struct {
-	key   string
-	value any
+// Literal returns the string of a job file that stands for a text, even if that looks like a variable.
+func Literal(text string) string { return jobtext.Literal(text) }
+
+// JobText is the text of a job file that is being edited. A change replaces only a piece of it, so comments,
+// variables, unknown keys and the layout stay. It is not safe for concurrent use.
+type JobText struct {
+	text jobtext.Text
 }
 
-// ordered returns the settings in the order of keys. Others follow by name.
-func ordered(settings map[string]any, keys []string) object {
-	place := func(key string) uint { return uint(slices.Index(keys, key)) } // -1 becomes the largest
-	var o object
-	for _, key := range slices.SortedFunc(maps.Keys(settings), func(a, b string) int { return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a, b)) }) {
-		o = append(o, member{key, settings[key]})
-	}
-	return o
+// JobNode is a value in a JobText, with its variables unexpanded: Text, Items or Members, and Start and End in bytes.
+type JobNode = jsontree.Node
+
+// JobPath leads to a value. Each step is a key (a string) or an index (an int).
+type JobPath []any
+
+// To returns a longer path.
+func (p JobPath) To(steps ...any) JobPath { return JobPath(jobtext.Path(p).To(steps...)) }
+
+// ContentPath returns a path in the job's content, such as that of "reader", "parameter" or "tables", 0.
+func ContentPath(steps ...any) JobPath { return JobPath(jobtext.ContentPath(steps...)) }
+
+// SettingPath returns a path in job.setting.
+func SettingPath(steps ...any) JobPath { return JobPath(jobtext.SettingPath(steps...)) }
+
+// NewJobText reads a text. It may have mistakes.
+func NewJobText(text string) *JobText { return publicJobText(jobtext.New(text)) }
+
+// String returns the text.
+func (t *JobText) String() string { return t.text.String() }
+
+// IsValid reports whether the text is a JSON object without duplicate keys. Otherwise every change is refused.
+func (t *JobText) IsValid() bool { return t.text.IsValid() }
+
+// IsYAML reports whether the text is YAML, which can be changed only as text.
+func (t *JobText) IsYAML() bool { return t.text.IsYAML() }
+
+// IsNative reports whether the job is in weft's own dialect.
+func (t *JobText) IsNative() bool { return t.text.IsNative() }
+
+// Get returns a value, or nil. A change does not update it.
+func (t *JobText) Get(path JobPath) *JobNode { return t.text.Get(jobtext.Path(path)) }
+
+// Text returns a string, a number, true or false as text. It is empty for anything else.
+func (t *JobText) Text(path JobPath) string { return t.text.Text(jobtext.Path(path)) }
+
+// Raw returns a value as it is written, or nothing.
+func (t *JobText) Raw(path JobPath) JobRaw { return JobRaw(t.text.Raw(jobtext.Path(path))) }
+
+// Set replaces or adds a value, and the objects and lists above it. value is a JobObject, a JobRaw, or what
+// encoding/json takes. The index after the last one adds an element.
+func (t *JobText) Set(path JobPath, value any) error {
+	return exported(t.text.Set(jobtext.Path(path), internalValue(value)))
 }
 
-// lineWidth is the length up to which an object or a list stays on one line.
-const lineWidth = 72
+// Insert adds an element to a list, at an index from 0 to its length.
+func (t *JobText) Insert(list JobPath, index int, value any) error {
+	return exported(t.text.Insert(jobtext.Path(list), index, internalValue(value)))
+}
 
-// jobText returns a value as JSON for people. indent is that of its first line.
-func jobText(value any, indent string) string {
-	var parts []string
-	brackets, width := "[]", lineWidth
-	if b, isBlock := value.(block); isBlock {
-		value, width = object(b), 0
-	}
+// Remove removes a member or an element, if it exists.
+func (t *JobText) Remove(path JobPath) error {
+	return exported(t.text.Remove(jobtext.Path(path)))
+}
+
+// String returns the path as diagnostics name it: job.content[0].reader.
+func (p JobPath) String() string { return jobtext.Path(p).String() }
+
+func publicJobText(t *jobtext.Text) *JobText { return &JobText{*t} }
+
+// internalValue replaces each JobObject and JobRaw in a new value by the type that package jobtext knows.
+func internalValue(value any) any {
 	switch v := value.(type) {
-	case plugins.Settings:
-		return jobText(ordered(v, nil), indent)
-	case map[string]any:
-		return jobText(ordered(v, nil), indent)
-	case object:
-		brackets = "{}"
-		for _, m := range v {
-			parts = append(parts, jobText(m.key, "")+": "+jobText(m.value, indent+"  "))
-		}
-	case []object:
-		for _, item := range v {
-			parts = append(parts, jobText(item, indent+"  "))
-		}
 	case JobRaw:
-		return string(v)
+		return jobtext.Raw(v)
 	case JobObject:
-		var o object
-		for i := 0; i+1 < len(v); i += 2 {
-			o = append(o, member{fmt.Sprint(v[i]), v[i+1]})
-		}
-		return jobText(o, indent)
+		return jobtext.Pairs(convertAll(v, internalValue))
 	case []any:
-		for _, item := range v {
-			parts = append(parts, jobText(item, indent+"  "))
+		return convertAll(v, internalValue)
+	case plugins.Settings:
+		return internalValue(map[string]any(v))
+	case map[string]any:
+		converted := make(map[string]any, len(v))
+		for key, member := range v {
+			converted[key] = internalValue(member)
 		}
-	case []string:
-		for _, item := range v {
-			parts = append(parts, jobText(item, ""))
-		}
-	default:
-		var b bytes.Buffer
-		e := json.NewEncoder(&b)
-		e.SetEscapeHTML(false)
-		_ = e.Encode(v) // settings are plain values, and the loader refuses a text with a gap
-		return strings.TrimSpace(b.String())
+		return converted
 	}
-	if line := strings.Join(parts, ", "); len(line) <= width && !strings.Contains(line, "\n") {
-		return brackets[:1] + line + brackets[1:]
-	}
-	inner := "\n" + indent + "  "
-	return brackets[:1] + inner + strings.Join(parts, ","+inner) + "\n" + indent + brackets[1:]
-}
-
-// jobFile returns the text of a native job with one content.
-func jobFile(name string, setting map[string]any, content object) []byte {
-	body := object{{"content", []object{content}}}
-	if len(setting) > 0 {
-		body = append(body, member{"setting", setting})
-	}
-	return []byte(jobText(object{{"weft", 1}, {"name", name}, {"job", body}}, "") + "\n")
+	return value
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
@@ -27,8 +28,8 @@ type ListOptions struct {
 // List returns the runs of this machine, and those of the site's cluster if there is one, the newest first. There each
 // application of a run is listed. A run that has lost its process counts as failed.
 func (c *Client) List(ctx context.Context, o ListOptions) (rows []Summary, err error) {
-	op := c.begin("")
-	defer op.end(&err)
+	op := c.env.Begin("")
+	defer end(op, &err)
 	if len(o.States) == 0 {
 		o.States = []State{Accepted, Running}
 	}
@@ -44,13 +45,13 @@ func (c *Client) List(ctx context.Context, o ListOptions) (rows []Summary, err e
 	}
 	rows = []Summary{}
 	for _, on := range all {
-		err := op.withBackend(place{backend: on}, func(b backend.Backend) error {
+		err := op.WithBackend(operation.Place{Backend: operation.Backend(on)}, func(b backend.Backend) error {
 			found, err := b.List(ctx, backend.Filter{Ended: slices.ContainsFunc(o.States, State.Final), User: o.User})
 			rows = append(rows, found...)
 			return err
 		})
 		switch {
-		case err == nil || o.Backend == "" && op.hasNoCluster(err):
+		case err == nil || o.Backend == "" && op.HasNoCluster(err):
 		case o.Backend == "" && on == Local: // the home folder of a scheduler may be closed to its jobs
 			op.Log.Warn("local runs are not listed", "err", err)
 		default:

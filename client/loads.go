@@ -4,10 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
-	"github.com/weft-hadoop/weft/internal/run/checkpoint"
-	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/targets"
 )
 
 // Load is one entry in the ledger of a target.
@@ -32,58 +30,35 @@ type Load struct {
 // Loads lists the recent loads of a job's target, the newest first. It includes those of other jobs and other machines.
 // on names the state folder that has the ledger of a target which cannot keep one.
 func (c *Client) Loads(ctx context.Context, on Backend, j *Job) ([]Load, error) {
-	loads, _, err := c.LoadsAndAnswers(ctx, on, j)
-	return loads, err
+	result, err := targets.Loads(ctx, c.env, operation.Backend(on), j.internal())
+	return convertAll(result, publicLoad), exported(err)
 }
 
-// ledgerEntries has the loads and the answers in the ledger of one table.
-type ledgerEntries struct {
-	loads   []Load
-	answers []GivenAnswer
+// GivenAnswer is an answer of [Run.Accept] in the ledger of a target.
+type GivenAnswer struct {
+	// Table and Part name the table and the partition for which the answer was given.
+	Table string `json:"table,omitempty"`
+	Part  string `json:"part,omitempty"`
+	// RunID is the run that has asked.
+	RunID string `json:"run_id"`
+	Job   string `json:"job"`
+	// Kind is the kind of the question. Answer is the name of the answer, and Effect what the person was told about it.
+	Kind   string `json:"kind"`
+	Answer string `json:"answer"`
+	Effect string `json:"effect"`
+	// By is the person, and Given the time.
+	By    string    `json:"by"`
+	Given time.Time `json:"given"`
+	// Holds says that the answer still lets a run pass.
+	Holds bool `json:"holds"`
 }
 
-func (c *Client) readLedgers(ctx context.Context, on Backend, j *Job) (_ []ledgerEntries, err error) {
-	op := c.begin("")
-	defer op.end(&err)
-	l, err := op.tablesOfCall(ctx, positionCall{job: j, ofTables: j.spec.HasTables()})
-	if err != nil {
-		return nil, err
-	}
-	found := make([]ledgerEntries, len(l.tables))
-	err = op.withRoot(ctx, c.placeOf(on, l.whole.spec.Setting), func(root checkpoint.Root) error {
-		return l.each(ctx, func(ctx context.Context, i int, t *openRun) (err error) {
-			if t.specErr == nil { // no run can have written a table that the job refuses
-				found[i], err = t.readLedger(ctx, root)
-			}
-			return err
-		})
-	})
-	return found, err
+// LoadsAndAnswers is [Client.Loads] with the answers that people have given for the target, the newest first.
+func (c *Client) LoadsAndAnswers(ctx context.Context, on Backend, j *Job) ([]Load, []GivenAnswer, error) {
+	loads, answers, err := targets.LoadsAndAnswers(ctx, c.env, operation.Backend(on), j.internal())
+	return convertAll(loads, publicLoad), convertAll(answers, publicGivenAnswer), exported(err)
 }
 
-func (r *openRun) readLedger(ctx context.Context, root checkpoint.Root) (found ledgerEntries, _ error) {
-	ctx, cancel := backend.TargetDeadline(ctx, r.spec)
-	defer cancel()
-	o := jobledger.Options{Spec: r.spec, Registry: r.op.Registry, Run: "loads", Root: root, Log: r.op.Log}
-	err := jobledger.With(ctx, o, func(target *jobledger.Target) error {
-		head, err := target.Read(ctx)
-		if err != nil {
-			return err
-		}
-		lost, err := target.RolledBack(ctx, head.Loads)
-		if err != nil {
-			return err
-		}
-		for _, l := range head.Loads {
-			if lost.Has(l.Run, l.Planned) {
-				l.State = "rolled back"
-			}
-			found.loads = append(found.loads, Load{Table: r.table.Name, Part: l.Part, RunID: job.WithoutTableRuns(l.Run), Job: l.Job,
-				Mode: string(l.Mode), State: string(l.State), Changed: l.Changed, LogicalDate: l.LogicalDate,
-				RowsWritten: l.Counters.RowsWritten, Range: l.Range})
-		}
-		found.answers = answersIn(head, r.table.Name)
-		return nil
-	})
-	return found, err
-}
+func publicLoad(v targets.Load) Load { return Load(v) }
+
+func publicGivenAnswer(v targets.GivenAnswer) GivenAnswer { return GivenAnswer(v) }

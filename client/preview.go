@@ -1,13 +1,10 @@
 package client
 
 import (
-	"cmp"
 	"context"
-	"slices"
-	"time"
 
 	"github.com/weft-hadoop/weft/am/plan"
-	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/client/internal/outline"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -30,56 +27,14 @@ type Preview struct {
 // PreviewRow is a row of a Preview. Its values are cut after 256 bytes.
 type PreviewRow = plan.Row
 
-// previewTime limits a preview, unless timeout.call is shorter.
-const previewTime = 20 * time.Second
-
 // Preview reads up to 20 rows of a table, within 20 seconds and about 8 MiB. t is nil for an outline that IsSingle. It
 // changes nothing, and refuses settings that could. It ignores the position of an incremental job.
-func (c *Client) Preview(ctx context.Context, d *Outline, t *SourceTable) (p *Preview, err error) {
-	return c.preview(ctx, d, t, min(previewTime, time.Duration(d.job.spec.Setting.Timeout.Call)), plan.ShortPreview)
+func (c *Client) Preview(ctx context.Context, d *Outline, t *SourceTable) (*Preview, error) {
+	p, err := outline.ShortPreview(ctx, c.env, d.outline, t)
+	return convertPointer(p, publicPreview), exported(err)
 }
 
-// forPreview returns a copy of a job that reads with one slot, for a limited time, and cannot change its source.
-func forPreview(open *job.Spec, limit time.Duration) *job.Spec {
-	limited := *open
-	limited.Preview, limited.Setting.Channel, limited.Setting.Consistency = limit, 1, plugins.ConsistencySplit
-	return &limited
-}
-
-func (c *Client) preview(ctx context.Context, d *Outline, t *SourceTable, limit time.Duration, most plan.PreviewLimits) (p *Preview, err error) {
-	err = c.ask(ctx, d, "preview", limit, func(ctx context.Context, op *operation, open *job.Spec) error {
-		one, err := op.specOf(forPreview(open, limit), t)
-		if err != nil {
-			return err
-		}
-		o := plan.Options{Spec: one, Run: "preview", Registry: op.Registry, Log: op.Log}
-		sketch, err := plan.MakeSketch(ctx, o)
-		if err != nil {
-			return err
-		}
-		rows, err := plan.PreviewWithin(ctx, o, sketch, most)
-		if err != nil {
-			return err
-		}
-		p = &Preview{Before: sketch.Source, After: sketch.Plan.Columns, Rows: rows, HasTarget: sketch.Plan.Target != nil}
-		p.Encoding = cmp.Or(encodingIn(sketch.Plan.Inferred), encodingIn(one.Reader.Config))
-		p.Remarks = op.remarksOf(slices.Concat(sketch.Findings, sketch.Mapped))
-		for i := range p.After {
-			if p.Origins = append(p.Origins, i); sketch.Program != nil {
-				p.Origins[i] = sketch.Program.SourceOf(i)
-			}
-		}
-		for i := range rows {
-			rows[i].Dirty = op.Mask.Text(rows[i].Dirty)
-		}
-		return nil
-	})
-	return p, err
-}
-
-func encodingIn(settings []byte) string {
-	if len(settings) == 0 {
-		return ""
-	}
-	return NewJobText(string(settings)).Text(JobPath{"encoding"})
+func publicPreview(v outline.Preview) Preview {
+	return Preview{Before: v.Before, After: v.After, Origins: v.Origins, Rows: v.Rows, HasTarget: v.HasTarget,
+		Encoding: v.Encoding, Remarks: convertAll(v.Remarks, publicRemark)}
 }

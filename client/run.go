@@ -2,18 +2,14 @@ package client
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"io/fs"
-	"slices"
 
 	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/client/internal/openrun"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/run/timeline"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Result is how a run ended. Its JSON form is that of `weft run -o json`; docs/reference describes the keys.
@@ -53,38 +49,13 @@ type Run struct {
 	// Ended says that Start or Resume has left nothing to wait for, as with a run that had succeeded before.
 	Ended bool
 
-	client    *Client
-	session   *backend.Session // each call forks it
-	at        place
-	execution backend.Execution
-	result    *job.Result // if it is known without the execution
-	table     string      // see WithTable
-	givenUp   string      // the run that its start has given up
+	handle *runhandle.Run
 }
-
-func (op *operation) newRun(at place, e backend.Execution) *Run {
-	info := e.Info()
-	return &Run{ID: info.Run, Backend: at.backend, ApplicationID: info.Application, TrackingURL: info.TrackingURL, Ended: info.Ended,
-		client: op.client, session: op.Session, at: at, execution: e, result: info.Result}
-}
-
-// begin returns an operation with the login, the secrets and the warnings of the run.
-func (r *Run) begin() *operation { return &operation{r.session.Fork(), r.client, new(clusterRoot)} }
 
 // Status returns the progress of an active run, or the result of one that has ended.
 func (r *Run) Status(ctx context.Context) (*Status, error) {
-	status, err := r.execution.Status(ctx)
-	if err == nil && status.Result != nil {
-		status.Result, err = r.complete(status.Result, nil)
-	}
-	if err != nil {
-		return nil, publicError(err, r.session.Mask)
-	}
-	if status.Result == nil && status.Source == backend.SourceMaster && State(status.State).Final() {
-		status.State = string(Running) // the master is storing the result, and callers take a final state for that
-	}
-	status.Snapshot, status.Diagnostics = r.session.MaskedProgress(status.Snapshot), r.session.Mask.Text(status.Diagnostics)
-	return status, nil
+	result, err := r.handle.Status(ctx)
+	return result, exported(err)
 }
 
 // WaitOptions say how to wait for a run.
@@ -98,106 +69,64 @@ type WaitOptions struct {
 
 // Wait returns the result when the run has ended. Check Result.State: an error only means that the result is unknown.
 func (r *Run) Wait(ctx context.Context, o WaitOptions) (*Result, error) {
-	if r.result != nil {
-		return r.complete(r.result, nil)
-	}
-	return r.complete(r.execution.Wait(ctx, backend.WaitOptions{KillOnCancel: o.KillOnCancel, Progress: func(p Progress) {
-		if o.Progress != nil {
-			o.Progress(r.session.MaskedProgress(p))
-		}
-	}}))
+	result, err := r.handle.Wait(ctx, runhandle.WaitOptions(o))
+	return result, exported(err)
 }
 
 // Kill ends the run, also in another process, and returns its result. That is the old result if the run had
 // ended, and a success if its commit had begun. reason may be empty. A killed run can be resumed.
 func (r *Run) Kill(ctx context.Context, reason string) (*Result, error) {
-	return r.complete(r.execution.Kill(ctx, reason))
+	result, err := r.handle.Kill(ctx, reason)
+	return result, exported(err)
 }
 
-// complete returns a copy of a result, with the next step and all warnings, and without secrets in its messages.
-func (r *Run) complete(stored *job.Result, err error) (*Result, error) {
-	s := r.session
-	if err != nil {
-		return nil, sessionError(err, s)
-	}
-	result := *stored
-	adoptSharedFailure(&result)
-	finalHint := func(of *job.Result) (string, plugins.Advice) {
-		return remedy.Map(afterGiveUp(hintOf(of), r.givenUp), s.Mask.Text).Fields()
-	}
-	result.Hint, result.Advice = finalHint(&result)
-	result.Tables = slices.Clone(result.Tables)
-	for i := range result.Tables {
-		if t := &result.Tables[i]; t.Cause != "" {
-			t.Hint, t.Advice = finalHint(&job.Result{RunID: t.RunID, State: t.State, ExitCode: t.ExitCode, Reason: t.Reason, Cause: t.Cause,
-				Hint: t.Hint, Advice: t.Advice, Facts: t.Facts, Counters: t.Counters})
-			t.Cause, t.Facts = s.Mask.Text(t.Cause), t.Facts.Masked(s.Mask.Text)
-		}
-	}
-	result.NoteRetry()
-	s.Warn(result.Warnings...)
-	result.Cause, result.Facts, result.Warnings = s.Mask.Text(result.Cause), result.Facts.Masked(s.Mask.Text), slices.Clone(s.Warnings.List())
-	return &result, nil
+// WithTable returns the run for some of its many tables: a name, or a pattern as in a rule. Tables, Verify, Logs, the
+// calls for dirty rows, and FromScratch and AcceptDeleted of Resume then cover only these tables.
+func (r *Run) WithTable(pattern string) *Run { return publicRun(r.handle.WithTable(pattern)) }
+
+// History is what a run remembers of its course: Samples of its rate, Spans of its attempts or tables, its Faults,
+// its Masters, and what it was LimitedBy. It has no values of rows.
+type History = timeline.History
+
+// History returns the history as the run has last stored it, which is at most 30 seconds ago. It is empty if the run
+// has none.
+func (r *Run) History(ctx context.Context) (h *History, err error) {
+	h, err = r.handle.History(ctx)
+	return h, exported(err)
 }
 
-// withFolder calls do with the run's folder and the job in it. For a repeated run these are those of its last round.
-func (r *Run) withFolder(ctx context.Context, do func(*openRun) error) (err error) {
-	op := r.begin()
-	defer op.end(&err)
-	return op.withRoot(ctx, r.at, func(root checkpoint.Root) error {
-		spec, err := op.specOfRun(ctx, root.Run(r.ID))
-		if err != nil {
-			return err
-		}
-		if err := checkSelection(spec, r.table); err != nil {
-			return err
-		}
-		id := r.ID
-		if spec.Repeats() {
-			rounds, err := root.Run(id).Rounds(ctx)
-			if err != nil {
-				return err
-			}
-			if rounds.Last != nil {
-				id = rounds.Last.RunID
-			} else if rounds.Number > 0 {
-				id = rounds.RunID
-			}
-			if spec, err = root.Run(id).WithOwnDates(ctx, spec); err != nil {
-				return err
-			}
-			spec.Setting.Every = 0
-		}
-		return do(&openRun{op: op, id: id, folder: root.Run(id), spec: spec})
+// TableResult is how one table of a run with many tables has ended.
+type TableResult = job.TableResult
+
+// TableStatus is one table of a run, with all that a Result says about it. Its State is ACCEPTED if it has not begun.
+type TableStatus struct {
+	Table  string `json:"table"`
+	Target string `json:"target"`
+	*Result
+}
+
+// Tables returns the tables of a run with many tables, also while it is active. It returns none until the run has
+// listed them.
+func (r *Run) Tables(ctx context.Context) ([]TableStatus, error) {
+	tables, err := r.handle.Tables(ctx)
+	return convertAll(tables, publicTableStatus), exported(err)
+}
+
+// Spec returns the job of the run, with the settings that resumes have changed.
+func (r *Run) Spec(ctx context.Context) (masked *Spec, err error) {
+	err = r.handle.WithFolder(ctx, func(whole *openrun.Run) error {
+		changes, err := whole.Folder.Changes(ctx)
+		masked = (*Spec)(changes.Over(whole.Spec).Masked())
+		return err
 	})
+	return masked, exported(err)
 }
 
-// withTables calls do with the selected tables of the run.
-func (r *Run) withTables(ctx context.Context, do func(tableList) error) error {
-	return r.withFolder(ctx, func(whole *openRun) error {
-		l, err := whole.storedTables(ctx, r.table)
-		if err != nil {
-			return err
-		}
-		return do(l)
-	})
-}
+func publicTableStatus(v runhandle.TableStatus) TableStatus { return TableStatus(v) }
 
-// specOfRun returns the job of the operation's run, with its secrets in clear.
-func (op *operation) specOfRun(ctx context.Context, folder checkpoint.Folder) (*job.Spec, error) {
-	stored, err := op.storedSpecOfRun(ctx, folder)
-	if err != nil {
-		return nil, err
+func publicRun(h *runhandle.Run) *Run {
+	if h == nil {
+		return nil
 	}
-	return op.WithConnectionPasswords(ctx, folder, stored)
-}
-
-// storedSpecOfRun is specOfRun with the passwords that the run has stored.
-func (op *operation) storedSpecOfRun(ctx context.Context, folder checkpoint.Folder) (*job.Spec, error) {
-	spec, err := op.StoredSpec(ctx, folder, op.Run)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, backend.UnknownRunError(op.Run, fmt.Errorf("there is no run folder %s", folder.Dir),
-			"weft list --all shows the known runs; --staging DIR names another staging folder")
-	}
-	return spec, err
+	return &Run{ID: h.ID, Backend: Backend(h.Backend), ApplicationID: h.ApplicationID, TrackingURL: h.TrackingURL, Ended: h.Ended, handle: h}
 }

@@ -175,7 +175,7 @@ func TestRunsOfOneProcessDoNotDisturbEachOther(t *testing.T) {
 	if now := processSettings(); now != before {
 		t.Errorf("the process has %v, and had %v", now, before)
 	}
-	if a.session.Login == b.session.Login {
+	if a.handle.Session.Login == b.handle.Session.Login {
 		t.Error("the keytab of one job would log in the other")
 	}
 	if rows, err := s.List(ctx, ListOptions{}); err != nil || len(rows) != 2 || rows[0].State != Running || rows[0].Backend != "local" {
@@ -236,7 +236,7 @@ func TestOldKillIsForgotten(t *testing.T) {
 	s := newSite(t)
 	j := s.job(t, "A", "hello")
 	wantState(t, Killed)(s.start(t.Context(), t, "r", j).Kill(t.Context(), "first"))
-	if err := os.WriteFile(filepath.Join(s.stateDir, "runs/r/local/kill"), []byte("stale"), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(s.env.StateDir, "runs/r/local/kill"), []byte("stale"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	run, calls := s.start(t.Context(), t, "r", j), 0
@@ -300,7 +300,7 @@ func TestStoredFailuresHaveNoSecrets(t *testing.T) {
 		if r := s.failedRun(t, how+" with first-secret"); !strings.Contains(r.Cause, how+" with ******") {
 			t.Errorf("cause %q", r.Cause)
 		}
-		journal, err := filepath.Glob(filepath.Join(s.stateDir, "runs/r/live-*/*"))
+		journal, err := filepath.Glob(filepath.Join(s.env.StateDir, "runs/r/live-*/*"))
 		if err != nil || how == "closed" && len(journal) == 0 {
 			t.Fatal("no journal: ", err)
 		}
@@ -337,11 +337,11 @@ func TestDeadProcessDoesNotShowAnEarlierResult(t *testing.T) {
 	j := s.job(t, "A", "hello")
 	wantState(t, Killed)(s.start(ctx, t, "r", j).Kill(ctx, "first"))
 	resumed, after := s.start(ctx, t, "r", j), newSite(t)
-	folder := filepath.Join(after.stateDir, "runs/r")
+	folder := filepath.Join(after.env.StateDir, "runs/r")
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	files, _ := filepath.Glob(filepath.Join(s.stateDir, "runs/r/*.json")) // the pattern is valid
+	files, _ := filepath.Glob(filepath.Join(s.env.StateDir, "runs/r/*.json")) // the pattern is valid
 	for _, name := range files {
 		if err := os.Link(name, filepath.Join(folder, filepath.Base(name))); err != nil {
 			t.Fatal(err)
@@ -359,7 +359,7 @@ func TestDeadProcessDoesNotShowAnEarlierResult(t *testing.T) {
 func TestUnknownRunWithoutACluster(t *testing.T) {
 	s := newSite(t)
 	_, err := s.Find(t.Context(), "nobody", FindOptions{})
-	if e := wantCode(t, err, errcode.NoHadoopConf); !strings.Contains(e.Message, "run nobody: "+s.stateDir+" has no such run") {
+	if e := wantCode(t, err, errcode.NoHadoopConf); !strings.Contains(e.Message, "run nobody: "+s.env.StateDir+" has no such run") {
 		t.Errorf("%+v", e)
 	}
 }
@@ -376,14 +376,14 @@ func (c *lineCounter) Write(p []byte) (int, error) {
 
 func TestRunsTakeTurnsToPrint(t *testing.T) {
 	var printed lineCounter
-	c, err := New(Options{Environ: newSite(t).config.Environ, Printed: &printed})
+	c, err := New(Options{Environ: newSite(t).env.Config.Environ, Printed: &printed})
 	if err != nil {
 		t.Fatal(err)
 	}
 	var printers sync.WaitGroup
 	for range 4 {
 		printers.Go(func() {
-			op := c.begin("")
+			op := c.env.Begin("")
 			defer op.Close()
 			for range 1000 {
 				fmt.Fprintln(op.Printed, "row")

@@ -1,25 +1,30 @@
 package client
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
-	"io"
-	"os"
-	"path/filepath"
-	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
-	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/fsys/local"
-	"github.com/weft-hadoop/weft/internal/run/errcode"
-	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/secrettext"
-	"github.com/weft-hadoop/weft/internal/ui/schedule"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/plugins"
 )
+
+// EarlierAppend is a run that has already added the rows of a date.
+type EarlierAppend struct {
+	RunID string
+	// HasAllTables is false if the job has further tables, which may lack that date.
+	HasAllTables bool
+}
+
+// FindEarlierAppend asks the ledgers whether a run with another id has appended the rows that a job file selects for the date
+// o.Now. It returns nil if there is none, or if the target has been emptied since. A start with that logical date gets
+// the same answer.
+func (c *Client) FindEarlierAppend(ctx context.Context, file string, o LoadOptions, runID string, on Backend) (*EarlierAppend, error) {
+	result, err := start.FindEarlierAppend(ctx, c.env, file, jobload.Options(o), runID, operation.Backend(on))
+	return (*EarlierAppend)(result), exported(err)
+}
 
 // Scheduler names a program that starts jobs at given times.
 type Scheduler string
@@ -70,265 +75,51 @@ type Schedule struct {
 	Log string `json:"log,omitempty"`
 	// Notes say what else a new schedule needs.
 	Notes []string `json:"notes,omitempty"`
-
-	ofServer *scheduler.Schedule
 }
 
 // PlanSchedule returns the schedule of a job file, and installs nothing. It refuses a job that would not load, or would
 // lack a secret, in the scheduler's environment. Cron and Systemd need Options.Program.
 func (c *Client) PlanSchedule(file string, o ScheduleOptions) (*Schedule, error) {
-	s, _, err := c.planSchedule(file, o)
-	return s, publicError(err, nil)
-}
-
-func (c *Client) planSchedule(file string, o ScheduleOptions) (s *Schedule, e schedule.Entry, err error) {
-	if e.Times, err = schedule.ParseTimes(o.At); err != nil {
-		return nil, e, usageError("schedule "+file, "'0 2 * * *' is every day at 02:00", "the time %q: %w", o.At, err)
-	}
-	if file, e.Name, err = scheduledFile(file); err != nil {
-		return nil, e, err
-	}
-	if err := o.refuseZone(); err != nil {
-		return nil, e, err
-	}
-	s = c.newSchedule(cmp.Or(o.Scheduler, Cron), e.Name, e.Times.String())
-	if schedule.IsQuartz(o.At) {
-		s.Notes = append(s.Notes, fmt.Sprintf("the time %q has the form of Quartz. Its translation is %q: %s", o.At, s.At, e.Times.Words("en")))
-	}
-	switch s.Scheduler {
-	case CronJob:
-		err = c.planCronJob(s, e.Times, file, o)
-	case Server:
-		err = c.planOnServer(s, file, o)
-	case Cron, Systemd:
-		err = c.planEntry(s, &e, file, o)
-	default:
-		err = usageError("scheduler "+string(s.Scheduler), "", "want %s, %s, %s or %s", Server, Cron, Systemd, CronJob)
-	}
-	if err != nil {
-		return nil, e, err
-	}
-	return s, e, nil
-}
-
-// scheduledFile returns the absolute path of a job file, and the name of its schedule. Links are not followed, because
-// they may lead to another release tomorrow.
-func scheduledFile(file string) (path, name string, err error) {
-	path, err = filepath.Abs(file)
-	return path, schedule.NameOf(path), err
-}
-
-func (c *Client) newSchedule(by Scheduler, name, at string) *Schedule {
-	s := &Schedule{Name: name, Scheduler: by, At: at}
-	if times, err := schedule.ParseTimes(at); err == nil && by != CronJob {
-		s.Next = times.Next(time.Now().In(schedule.MachineZone()))
-	}
-	switch by {
-	case Cron:
-		s.Log = c.scheduleLog(name)
-	case Systemd:
-		s.Log = "journalctl --user -u " + name
-	}
-	return s
-}
-
-func (c *Client) schedulesDir() string { return filepath.Join(defaultStateDir(&c.config), "schedules") }
-
-func (c *Client) scheduleLog(name string) string { return filepath.Join(c.schedulesDir(), name+".log") }
-
-func (c *Client) scheduler(which Scheduler) schedule.Scheduler {
-	path, _ := c.config.Getenv("PATH")
-	shell := schedule.Shell{Path: path, Environ: c.config.Environ}
-	if which == Cron {
-		return schedule.Cron{Shell: shell}
-	}
-	dir, _ := c.config.Getenv("XDG_CONFIG_HOME")
-	return schedule.Systemd{Shell: shell, Dir: filepath.Join(cmp.Or(dir, filepath.Join(c.config.Home(), ".config")), "systemd", "user")}
+	result, err := schedules.Plan(c.env, file, o.internal())
+	return convertPointer(result, publicSchedule), exported(err)
 }
 
 // InstalledSchedule returns the schedule that a job file has on its team's server, or in this user's crontab or systemd; nil if it has none.
 func (c *Client) InstalledSchedule(ctx context.Context, file string) (*Schedule, error) {
-	file, name, err := scheduledFile(file)
-	if err != nil {
-		return nil, publicError(err, nil)
-	}
-	if s, err := c.findServerSchedule(file, name); s != nil || err != nil {
-		return s, publicError(err, nil)
-	}
-	for _, by := range []Scheduler{Systemd, Cron} {
-		if s, err := c.findSchedule(ctx, by, name); s != nil || err != nil {
-			return s, err
-		}
-	}
-	return nil, nil
+	result, err := schedules.Installed(ctx, c.env, file)
+	return convertPointer(result, publicSchedule), exported(err)
 }
 
 // InstalledSchedules lists the schedules in cron and systemd.
 func (c *Client) InstalledSchedules(ctx context.Context) ([]Schedule, error) {
-	list := []Schedule{}
-	for _, by := range []Scheduler{Systemd, Cron} {
-		names, err := c.scheduler(by).Names(ctx)
-		if err != nil {
-			return nil, publicError(schedulerError(by, err), nil)
-		}
-		slices.Sort(names)
-		for _, name := range slices.Compact(names) {
-			s, err := c.findSchedule(ctx, by, name)
-			if err != nil {
-				return nil, err
-			}
-			if s != nil {
-				list = append(list, *s)
-			}
-		}
-	}
-	return list, nil
-}
-
-// findSchedule returns nil if the scheduler has no active entry of that name.
-func (c *Client) findSchedule(ctx context.Context, by Scheduler, name string) (*Schedule, error) {
-	at, text, err := c.scheduler(by).Find(ctx, name)
-	if err != nil {
-		return nil, publicError(schedulerError(by, err), nil)
-	}
-	if text == "" {
-		return nil, nil
-	}
-	s := c.newSchedule(by, name, at)
-	s.Text = secrettext.MaskLine(text) // the user may have added a password
-	s.File = schedule.FileIn(s.Text)
-	return s, nil
+	result, err := schedules.List(ctx, c.env)
+	return convertAll(result, publicSchedule), exported(err)
 }
 
 // InstallSchedule installs what PlanSchedule returns. It replaces the file's earlier schedule.
-func (c *Client) InstallSchedule(ctx context.Context, file string, o ScheduleOptions) (_ *Schedule, err error) {
-	defer func() { err = publicError(err, nil) }()
-	if o.Scheduler == CronJob {
-		return nil, usageError("schedule "+file, "print it, and pass it to kubectl apply -f -", "weft does not install a CronJob")
-	}
-	if err := refuseScheduleInFile(file, `change "schedule" in that file`); err != nil {
-		return nil, err
-	}
-	s, entry, err := c.planSchedule(file, o)
-	if err != nil {
-		return nil, err
-	}
-	lock, err := c.lockSchedules(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer lock.Close()
-	if s.Scheduler != Server {
-		if err := c.scheduler(s.Scheduler).Install(ctx, entry); err != nil {
-			return nil, schedulerError(s.Scheduler, err)
-		}
-	}
-	if _, err := setServerSchedule(file, s.ofServer); err != nil {
-		return nil, err
-	}
-	_, err = c.removeSchedule(ctx, s.Name, s.Scheduler)
-	return s, err
+func (c *Client) InstallSchedule(ctx context.Context, file string, o ScheduleOptions) (*Schedule, error) {
+	result, err := schedules.Install(ctx, c.env, file, o.internal())
+	return convertPointer(result, publicSchedule), exported(err)
 }
 
 // RemoveSchedule removes the schedule of a job file, and reports whether it had one. The file need not exist.
 func (c *Client) RemoveSchedule(ctx context.Context, file string) (removed bool, err error) {
-	defer func() { err = publicError(err, nil) }()
-	_, name, err := scheduledFile(file)
-	if err != nil {
-		return false, err
-	}
-	lock, err := c.lockSchedules(ctx)
-	if err != nil {
-		return false, err
-	}
-	defer lock.Close()
-	if refusal := refuseScheduleInFile(file, `remove "at" and "after" from its "schedule"`); refusal != nil {
-		removed, err = c.removeSchedule(ctx, name, "") // cron or systemd may still have an earlier entry
-		if err == nil && !removed {
-			err = refusal
-		}
-		return removed, err
-	}
-	wasOnServer, err := setServerSchedule(file, nil)
-	if err != nil {
-		return false, err
-	}
-	removed, err = c.removeSchedule(ctx, name, "")
-	return removed || wasOnServer, err
+	removed, err = schedules.Remove(ctx, c.env, file)
+	return removed, exported(err)
 }
-
-func (c *Client) removeSchedule(ctx context.Context, name string, except Scheduler) (removed bool, _ error) {
-	for _, by := range []Scheduler{Systemd, Cron} {
-		if by == except {
-			continue
-		}
-		_, text, err := c.scheduler(by).Find(ctx, name)
-		if err == nil && text != "" {
-			removed, err = true, c.scheduler(by).Remove(ctx, name)
-		}
-		if err != nil {
-			return false, schedulerError(by, err)
-		}
-	}
-	return removed, nil
-}
-
-func schedulerError(by Scheduler, err error) error {
-	hint := "cron must be installed, and allow this user; or choose systemd"
-	if by == Systemd {
-		hint = "systemctl --user must work, which needs a login without su or sudo; or choose cron"
-	}
-	return usageError("use "+string(by), hint, "%w", err)
-}
-
-// lockSchedules waits for other changes. Two at once would lose a line of the crontab.
-func (c *Client) lockSchedules(ctx context.Context) (io.Closer, error) {
-	for {
-		lock, err := lockFolder(ctx, c.schedulesDir())
-		if !errors.Is(err, fsys.ErrLocked) {
-			return lock, err
-		}
-		select {
-		case <-ctx.Done():
-			return nil, context.Cause(ctx)
-		case <-time.After(50 * time.Millisecond):
-		}
-	}
-}
-
-func lockFolder(ctx context.Context, dir string) (io.Closer, error) {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, err
-	}
-	return local.FS{}.Lock(ctx, dir)
-}
-
-// maxScheduleLogBytes is the size from which a log replaces its predecessor.
-const maxScheduleLogBytes = 10 << 20
 
 // BeginScheduled keeps other scheduled runs of a job file from starting, until end is called or the process ends.
 func (c *Client) BeginScheduled(ctx context.Context, file string) (end func(), err error) {
-	defer func() { err = publicError(err, nil) }()
-	_, name, err := scheduledFile(file)
-	if err != nil {
-		return nil, err
-	}
-	if err := refuseScheduleInFile(file, "weft schedule "+job.ShellWord(file)+" --remove removes its entry from cron or systemd"); err != nil {
-		return nil, err
-	}
-	lock, err := lockFolder(ctx, filepath.Join(c.schedulesDir(), name+".lock"))
-	if errors.Is(err, fsys.ErrLocked) {
-		return nil, &errcode.Error{Code: errcode.Running, Op: "start " + file, Hint: "weft list shows the active runs",
-			Err: job.Overlap.Mark(errors.New("its previous scheduled run is still active, so this one is skipped"))}
-	}
-	if err != nil {
-		return nil, fmt.Errorf("lock the schedule: %w", err)
-	}
-	return func() {
-		defer lock.Close()
-		log := c.scheduleLog(name)
-		if info, err := os.Stat(log); err == nil && info.Size() > maxScheduleLogBytes {
-			_ = os.Rename(log, log+".1") // the next run tries again
-		}
-	}, nil
+	end, err = schedules.Begin(ctx, c.env, file)
+	return end, exported(err)
+}
+
+func (o ScheduleOptions) internal() schedules.Options {
+	return schedules.Options{At: o.At, Zone: o.Zone, Scheduler: schedules.Scheduler(o.Scheduler), Submit: o.Submit,
+		Params: o.Params, Dialect: o.Dialect, Strict: o.Strict}
+}
+
+func publicSchedule(v schedules.Schedule) Schedule {
+	return Schedule{Name: v.Name, Scheduler: Scheduler(v.Scheduler), At: v.At, Zone: v.Zone, After: v.After,
+		InFile: v.InFile, PausedBy: v.PausedBy, File: v.File, Next: v.Next, Text: v.Text, Log: v.Log, Notes: v.Notes}
 }

@@ -2,13 +2,8 @@ package client
 
 import (
 	"context"
-	"errors"
-	"strings"
 
-	"github.com/weft-hadoop/weft/internal/abilities"
-	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
-	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/client/internal/targets"
 )
 
 // Scratch is a table that weft doctor --target has taken for its trial.
@@ -18,86 +13,27 @@ type Scratch struct {
 	// ReaderKeys names the settings of that plugin's reader.
 	ReaderKeys []string
 
-	op     *operation
-	writer plugins.Writer
-	remove func(context.Context) error
+	scratch *targets.Scratch
 }
 
 // NewScratch makes the target of a job with one table ready for a trial. It refuses a target whose name lacks the mark, which
 // is a random text. The caller must call Remove.
-func (c *Client) NewScratch(ctx context.Context, j *Job, mark string) (_ *Scratch, err error) {
-	s := &Scratch{op: c.begin("")}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, s.closeWriter())
-			s.op.end(&err)
-		}
-	}()
-	list, err := s.op.tablesOfCall(ctx, positionCall{job: j, ofTables: j.spec.HasTables()})
-	if err != nil {
-		return nil, err
-	}
-	table := list.whole
-	if !list.isPlain {
-		table = table.forTable(list.tables[0])
-	}
-	if table.specErr != nil {
-		return nil, table.specErr
-	}
-	s.Plugin = table.spec.Writer.Plugin
-	plugin, _ := s.op.Registry.Writer(s.Plugin) // the job has been loaded
-	for _, setting := range jsonconfig.DescribePlugin(plugin).Reader {
-		s.ReaderKeys = append(s.ReaderKeys, setting.Key)
-	}
-	if s.writer, err = table.spec.NewWriter(s.op.Registry, mark, nil, s.op.Log); err != nil {
-		return nil, err
-	}
-	target := abilities.OfWriter(s.writer).ScratchTarget
-	if target == nil {
-		return nil, usageError("target", "", "plugin %s cannot remove the tables of a trial", s.Plugin)
-	}
-	if err := requireMark(ctx, s.writer, mark); err != nil {
-		return nil, err
-	}
-	s.remove, err = target.Scratch(ctx, mark)
-	return s, err
-}
-
-// requireMark keeps the trial from a table or a folder of the user.
-func requireMark(ctx context.Context, writer plugins.Writer, mark string) (err error) {
-	info := plugins.TargetInfoOf(writer)
-	name := info.Target.Name
-	if name == "" && info.Folder != nil {
-		if name, err = info.Folder(ctx); err != nil {
-			return err
-		}
-	}
-	if strings.Contains(strings.ToLower(name), mark) {
-		return nil
-	}
-	return usageError("target", "name a schema, a database or a folder. The trial creates its own tables there", "it names one table")
+func (c *Client) NewScratch(ctx context.Context, j *Job, mark string) (*Scratch, error) {
+	result, err := targets.NewScratch(ctx, c.env, j.internal(), mark)
+	return publicScratch(result), exported(err)
 }
 
 // Describe returns the texts of the writer's checks, which name the version of a server.
-func (s *Scratch) Describe(ctx context.Context) (text string) {
-	if checker := abilities.OfWriter(s.writer).Checker; checker != nil {
-		for _, f := range checker.Check(ctx) {
-			text += f.Text + "\n"
-		}
-	}
-	return text
-}
+func (s *Scratch) Describe(ctx context.Context) (text string) { return s.scratch.Describe(ctx) }
 
 // Remove drops the table with all that weft has stored about it.
 func (s *Scratch) Remove(ctx context.Context) (err error) {
-	defer s.op.end(&err)
-	defer job.Close("writer", s.writer, &err)
-	return s.remove(ctx)
+	return exported(s.scratch.Remove(ctx))
 }
 
-func (s *Scratch) closeWriter() error {
-	if s.writer == nil {
+func publicScratch(s *targets.Scratch) *Scratch {
+	if s == nil {
 		return nil
 	}
-	return s.writer.Close()
+	return &Scratch{Plugin: s.Plugin, ReaderKeys: s.ReaderKeys, scratch: s}
 }

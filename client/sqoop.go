@@ -1,23 +1,15 @@
 package client
 
 import (
-	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/json"
-	"regexp"
-	"slices"
-	"strings"
 
-	"github.com/weft-hadoop/weft/client/internal/sqoop"
-	"github.com/weft-hadoop/weft/internal/jobfile"
-	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
-	"github.com/weft-hadoop/weft/internal/transform"
+	"github.com/weft-hadoop/weft/client/internal/builtjob"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/sqoopjob"
 )
 
 // SqoopFile is the file name of a translated job in diagnostics.
-const SqoopFile = transform.BuiltFilePrefix + "sqoop"
+const SqoopFile = builtjob.SqoopFile
 
 // SqoopOptions describe a command of Sqoop. They are the arguments and flags of weft sqoop.
 type SqoopOptions struct {
@@ -49,213 +41,57 @@ type Sqoop struct {
 	// Secrets has the password by its variable, unless the environment has it.
 	Secrets map[string]string
 
-	translated *sqoop.Job
-	site       *sqoopSite
+	built *sqoopjob.Job
 }
 
 // BuildSqoop returns the job of an import, an export, or job --exec. It asks the database and Hive for their columns, and
 // changes nothing. It refuses a merge that would lose rows of its folder.
-func (c *Client) BuildSqoop(ctx context.Context, o SqoopOptions) (_ *Sqoop, err error) {
-	op := c.begin("")
-	defer op.end(&err)
-	command, err := sqoop.Parse(o.Args)
-	if err == nil && command.Action != "" {
-		command, err = op.commandOfSavedJob(ctx, o.Backend, command)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if command.Position != "" && valueIn(o.Reader, "positionName") != "" {
-		return nil, usageError("--reader positionName", "delete the job, and create it again", "the next run of a saved job would go back to its old position")
-	}
-	site := &sqoopSite{SqoopOptions: o, op: op, built: &Sqoop{Secrets: map[string]string{}}, side: "reader", workDir: command.WorkDir}
-	if command.IsExport() {
-		site.side = "writer"
-	}
-	defer site.close()
-	op.Secrets = site.built.Secrets
-	request := site.request()
-	if request.DefaultQueue, err = site.queueOfMapReduce(); err != nil {
-		return nil, err
-	}
-	translated, err := sqoop.Translate(ctx, command, request, site)
-	if err != nil {
-		return nil, err
-	}
-	built := site.built
-	built.Name, built.translated, built.site = translated.Name, translated, site
-	op.Warn(translated.Warnings...)
-	if built.IsDirect() {
-		return built, site.refuseSettingsOfRun()
-	}
-	if built.Text, err = site.text(translated); err != nil {
-		return nil, err
-	}
-	if translated.MergeKeys != nil && !o.AppliesDeletes {
-		err = site.checkMerge(ctx, translated)
-	}
-	return built, err
+func (c *Client) BuildSqoop(ctx context.Context, o SqoopOptions) (*Sqoop, error) {
+	result, err := sqoopjob.Build(ctx, c.env, o.internal())
+	return publicSqoop(result), exported(err)
 }
 
 // LastSqoopValue returns the --last-value of the import after a run of a job; "" if it has none.
 func (c *Client) LastSqoopValue(ctx context.Context, on Backend, built *Sqoop) (string, error) {
-	if built.translated.CheckColumn == nil {
-		return "", nil
-	}
-	j, err := c.Load(SqoopFile, LoadOptions{Text: built.Text, Secrets: built.Secrets})
-	if err != nil {
-		return "", err
-	}
-	position, err := c.PositionOf(ctx, on, j)
-	if err != nil {
-		return "", err
-	}
-	return built.translated.LastValue(position.Location), nil
+	result, err := sqoopjob.LastValue(ctx, c.env, operation.Backend(on), built.internal())
+	return result, exported(err)
 }
 
-func (s *sqoopSite) request() sqoop.Request {
-	variable, _ := s.op.Getenv("TZ")
-	r := sqoop.Request{Position: "run-" + cmp.Or(s.RunID, strings.ToLower(rand.Text())), MachineZone: sqoop.MachineZone(variable), UTCSession: s.UTCSession}
-	r.DropsExtraFields, r.MixesLayouts = s.DropsExtraFields, valueIn(s.Writer, "mixedSchemas") == "true"
-	r.AutoIncrement, r.IsKept = valueIn(s.Writer, "autoIncrement"), s.IsKept
-	r.HasRunID, r.Rounds, r.ChoosesGuarantee = s.RunID != "", s.Rounds, valueIn(s.Writer, "exactlyOnce") != ""
-	r.ChangesWriter = len(s.Writer) > 0
-	r.Types, _ = splitTypes(s.Writer)
-	r.DescribesFiles = slices.ContainsFunc([]string{"fileType", "rowFormat", "escapeChar", "column"}, func(key string) bool { return valueIn(s.Reader, key) != "" })
-	if s.IsKept {
-		r.Position = "sqoop"
-	}
-	if site := s.op.Site; site.Origin("job.timezone") != "" {
-		r.Zone = site.Job.Timezone
-	}
-	r.Zone = cmp.Or(valueIn(s.Setting, "timezone"), r.Zone)
-	return r
+// IsDirect reports whether the command is no job, such as eval, list-tables or an export with --call. It then has no Text,
+// and [Client.RunSqoopDirectly] runs it.
+func (s *Sqoop) IsDirect() bool { return s.built.IsDirect() }
+
+// SqoopAnswer is the result of a command of Sqoop that is no job.
+type SqoopAnswer struct {
+	Columns []string    `json:"columns"`
+	Rows    [][]*string `json:"rows"`
+	// Changed counts the rows that a statement has changed, or that an export has sent.
+	Changed int64 `json:"changed_rows"`
+	// Text is what Sqoop prints.
+	Text string `json:"-"`
 }
 
-// splitTypes takes the setting types out of a list of KEY=VALUE. A value that is no object of texts stays in the rest.
-func splitTypes(pairs []string) (types map[string]string, rest []string) {
-	types = map[string]string{}
-	for _, pair := range pairs {
-		key, value, hasValue := strings.Cut(pair, "=")
-		if name, ok := strings.CutPrefix(key, "types."); ok && hasValue {
-			types[name] = value
-		} else if key != "types" || json.Unmarshal([]byte(value), &types) != nil {
-			rest = append(rest, pair)
-		}
-		if types == nil { // the value was null
-			types = map[string]string{}
-		}
-	}
-	return types, rest
+// RunSqoopDirectly sends the statements of a command to its database.
+func (c *Client) RunSqoopDirectly(ctx context.Context, built *Sqoop) (*SqoopAnswer, error) {
+	result, err := sqoopjob.RunDirectly(ctx, c.env, built.internal())
+	return (*SqoopAnswer)(result), exported(err)
 }
 
-// valueIn returns the last value of a key in a list of KEY=VALUE.
-func valueIn(pairs []string, key string) (value string) {
-	for _, pair := range pairs {
-		if text, ok := strings.CutPrefix(pair, key+"="); ok {
-			value = text
-		}
-	}
-	return value
+func (o SqoopOptions) internal() sqoopjob.Options {
+	return sqoopjob.Options{Args: o.Args, Backend: operation.Backend(o.Backend), RunID: o.RunID, IsKept: o.IsKept,
+		AppliesDeletes: o.AppliesDeletes, UTCSession: o.UTCSession, DropsExtraFields: o.DropsExtraFields, Rounds: o.Rounds,
+		Reader: o.Reader, Writer: o.Writer, Setting: o.Setting, AskPasswords: internalAsker(o.AskPasswords)}
 }
 
-// text returns the job file, with the user's settings.
-func (s *sqoopSite) text(j *sqoop.Job) ([]byte, error) {
-	reader, err := s.sideOf("reader", j.Reader, s.Reader)
-	if err != nil {
-		return nil, err
+func publicSqoop(built *sqoopjob.Job) *Sqoop {
+	if built == nil {
+		return nil
 	}
-	ofWriter := s.Writer
-	if j.HasUserTypes {
-		_, ofWriter = splitTypes(s.Writer)
-	}
-	writer, err := s.sideOf("writer", j.Writer, ofWriter)
-	if err != nil {
-		return nil, err
-	}
-	content := withTransform(object{{"reader", reader}, {"writer", writer}}, j.Load)
-	var rules []object
-	for _, table := range j.Tables {
-		match := regexp.QuoteMeta(table.Table)
-		if table.IsView { // no regular expression matches a view
-			match = namepattern.Escape(table.Table)
-		}
-		rule := object{{"match", Literal(match)}}
-		if table.Schema != "" {
-			rule = append(rule, member{"schema", Literal(table.Schema)})
-		}
-		if len(table.Writer.Settings) > 0 {
-			rule = append(rule, member{"writer", literals(table.Writer.Settings)})
-		}
-		rules = append(rules, withTransform(rule, table))
-	}
-	if len(rules) > 0 {
-		content = append(content, member{"tables", rules})
-	}
-	setting := literals(j.Setting).(map[string]any)
-	if err := setAll(setting, s.Setting, jobfile.JobSettings(), "--setting"); err != nil {
-		return nil, err
-	}
-	text := jobFile(j.Name, setting, content)
-	return text, s.op.client.checkBuilt(SqoopFile, text, nil)
+	return &Sqoop{Copy: publicCopy(built.Job), Secrets: built.Secrets, built: built}
 }
 
-// sideOf returns a reader or a writer of a job file. more has the user's settings.
-func (s *sqoopSite) sideOf(role string, side sqoop.Side, more []string) (object, error) {
-	p, _ := s.op.Registry.Reader(side.Plugin) // each of these plugins has both sides
-	known := jsonconfig.DescribePlugin(p).Reader
-	if role == "writer" {
-		known = jsonconfig.DescribePlugin(p).Writer
-	}
-	settings := literals(side.Settings).(map[string]any)
-	err := setAll(settings, more, known, "--"+role)
-	order := []string{"url", "username", "password", "table", "path"}
-	return object{{"name", side.Plugin}, {"parameter", ordered(settings, order)}}, err
-}
-
-func withTransform(content object, load sqoop.Load) object {
-	var transform object
-	if load.Where != "" {
-		transform = append(transform, member{"where", Literal(load.Where)})
-	}
-	if len(load.Expressions) > 0 {
-		transform = append(transform, member{"columns", literals(load.Expressions)})
-	}
-	if len(load.Rename) > 0 {
-		transform = append(transform, member{"rename", literals(load.Rename)})
-	}
-	if len(load.Drop) > 0 {
-		transform = append(transform, member{"drop", literals(load.Drop)})
-	}
-	if len(transform) == 0 {
-		return content
-	}
-	return append(content, member{"transform", transform})
-}
-
-// literals returns a copy of a setting in which no text is a variable.
-func literals(setting any) any {
-	switch value := setting.(type) {
-	case string:
-		return Literal(value)
-	case []string:
-		var list []any
-		for _, item := range value {
-			list = append(list, Literal(item))
-		}
-		return list
-	case []any:
-		var list []any
-		for _, item := range value {
-			list = append(list, literals(item))
-		}
-		return list
-	case map[string]any:
-		settings := map[string]any{}
-		for key, item := range value {
-			settings[Literal(key)] = literals(item)
-		}
-		return settings
-	}
-	return setting
+// internal returns the job with the Text and the Secrets as they are now.
+func (s *Sqoop) internal() *sqoopjob.Job {
+	s.built.Text, s.built.Secrets = s.Text, s.Secrets
+	return s.built
 }

@@ -2,22 +2,9 @@ package client
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io/fs"
-	"net/url"
-	"os"
-	"path"
-	"slices"
-	"strings"
 
-	"github.com/weft-hadoop/weft/client/internal/sqoop"
-	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/run/checkpoint"
-	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/sqoopjob"
 )
 
 // SqoopJob is a saved job of weft sqoop.
@@ -35,126 +22,24 @@ type SqoopJob struct {
 	LastValue string `json:"last_value,omitempty"`
 }
 
-// sqoopJobsFolder is beside the runs of a back end. It has a file for each saved job.
-const sqoopJobsFolder = "sqoop-jobs"
-
-const maxSqoopJobBytes = 4 << 20
-
-func sqoopJobFile(root checkpoint.Root, name string) string {
-	return path.Join(root.Dir, sqoopJobsFolder, url.QueryEscape(name)+".json")
-}
-
 // SaveSqoopJob stores the command of job --create, without its password. It succeeds if the same job exists.
 func (c *Client) SaveSqoopJob(ctx context.Context, on Backend, args []string) (err error) {
-	op := c.begin("")
-	defer op.end(&err)
-	command, err := sqoop.Parse(args)
-	if err != nil {
-		return err
-	}
-	if command.Action != "create" {
-		return usageError("job", "", "want --create")
-	}
-	if err := command.Check(); err != nil {
-		return err
-	}
-	command.Position = "job-" + strings.ToLower(rand.Text()[:10])
-	if command.WorkDir, err = os.Getwd(); err != nil {
-		return err
-	}
-	text, err := json.MarshalIndent(command, "", "  ")
-	if err != nil {
-		return err
-	}
-	return op.withRoot(ctx, place{backend: on}, func(root checkpoint.Root) error {
-		file := sqoopJobFile(root, command.Name)
-		if err := fsys.MkdirAll(ctx, root.FS, path.Dir(file), 0o700); err != nil {
-			return err
-		}
-		if err := fsys.WriteFileOnce(ctx, root.FS, file, text, 0o600); !errors.Is(err, fs.ErrExist) {
-			return err
-		}
-		saved, err := readSqoopJob(ctx, root, command.Name)
-		command.Action = "" // the file does not have it
-		if err == nil && saved.String() != command.String() {
-			return usageError("job "+command.Name, "weft sqoop job --delete removes it; note its position first, which --show prints", "it exists with other options")
-		}
-		return err
-	})
-}
-
-func readSqoopJob(ctx context.Context, root checkpoint.Root, name string) (*sqoop.Command, error) {
-	file := sqoopJobFile(root, name)
-	text, err := fsys.ReadFile(ctx, root.FS, file, maxSqoopJobBytes)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, usageError("job "+name, "weft does not read Sqoop's metastore: repeat its sqoop job --create with weft sqoop, and give the last value as --last-value",
-			"there is no such job in %s", path.Dir(file))
-	}
-	if err != nil {
-		return nil, err
-	}
-	command := &sqoop.Command{Name: name}
-	if err := json.Unmarshal(text, command); err != nil {
-		return nil, fmt.Errorf("read %s: %w", file, err)
-	}
-	return command, nil
-}
-
-// commandOfSavedJob returns what job --exec runs.
-func (op *operation) commandOfSavedJob(ctx context.Context, on Backend, exec *sqoop.Command) (command *sqoop.Command, err error) {
-	if exec.Action != "exec" {
-		return nil, usageError("job", "", "want --exec")
-	}
-	err = op.withRoot(ctx, place{backend: on}, func(root checkpoint.Root) error {
-		command, err = readSqoopJob(ctx, root, exec.Name)
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	return command.Override(exec)
+	return exported(sqoopjob.Save(ctx, c.env, operation.Backend(on), args))
 }
 
 // SqoopJob returns a saved job.
-func (c *Client) SqoopJob(ctx context.Context, on Backend, name string) (_ *SqoopJob, err error) {
-	op := c.begin("")
-	defer op.end(&err)
-	command, err := op.commandOfSavedJob(ctx, on, &sqoop.Command{Action: "exec", Name: name})
-	if err != nil {
-		return nil, err
-	}
-	saved := &SqoopJob{Name: name, Command: command.String(), Table: command.Options["table"], CheckColumn: command.Options["check-column"],
-		LastValue: command.Options["last-value"]}
-	positions, err := c.Positions(ctx, on, command.JobName())
-	if i := slices.IndexFunc(positions, func(p Position) bool { return p.Position == command.Position }); i >= 0 {
-		saved.Position = positions[i].Location
-		saved.LastValue = pick.If(strings.Contains(saved.Position, ":"), "", saved.Position)
-	}
-	return saved, err
+func (c *Client) SqoopJob(ctx context.Context, on Backend, name string) (*SqoopJob, error) {
+	result, err := sqoopjob.FindSaved(ctx, c.env, operation.Backend(on), name)
+	return (*SqoopJob)(result), exported(err)
 }
 
 // SqoopJobs returns the names of the saved jobs.
 func (c *Client) SqoopJobs(ctx context.Context, on Backend) (names []string, err error) {
-	op := c.begin("")
-	defer op.end(&err)
-	err = op.withRoot(ctx, place{backend: on}, func(root checkpoint.Root) error {
-		files, err := root.FS.List(ctx, path.Join(root.Dir, sqoopJobsFolder))
-		for _, file := range files {
-			escaped, isJob := strings.CutSuffix(file.Name, ".json")
-			if name, err := url.QueryUnescape(escaped); err == nil && isJob {
-				names = append(names, name)
-			}
-		}
-		return backend.IgnoreMissing(err)
-	})
-	return names, err
+	names, err = sqoopjob.SavedNames(ctx, c.env, operation.Backend(on))
+	return names, exported(err)
 }
 
 // DeleteSqoopJob removes a saved job, if it exists. A new one of that name does not get its position.
 func (c *Client) DeleteSqoopJob(ctx context.Context, on Backend, name string) (err error) {
-	op := c.begin("")
-	defer op.end(&err)
-	return op.withRoot(ctx, place{backend: on}, func(root checkpoint.Root) error {
-		return backend.IgnoreMissing(root.FS.Remove(ctx, sqoopJobFile(root, name)))
-	})
+	return exported(sqoopjob.Delete(ctx, c.env, operation.Backend(on), name))
 }

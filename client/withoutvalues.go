@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/check/verify"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // ResultWithoutValues returns a copy of a result without examples of rows, and with its causes as [WithoutValues]
@@ -53,4 +55,10 @@ func (v Verification) WithoutValues() *Verification {
 		v.Tables[i].Verification, v.Tables[i].Cause = *t.WithoutValues(), WithoutValues(t.Cause, "")
 	}
 	return &v
+}
+
+// WithoutValues returns the cause of a failure without the parts that can show values of rows: examples, and
+// everything in quotes. Causes whose reason is about a login, a setting or a name keep their quotes. reason may be empty.
+func WithoutValues(cause string, reason plugins.Reason) string {
+	return phrase.WithoutValues(cause, reason)
 }

@@ -2,6 +2,7 @@ package web
 
 import (
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/accept"
 )
 
 // readQuestions finds what an editor may answer. Those of a follower belong to its last round.
@@ -11,7 +12,10 @@ func (c *call) readQuestions(v *runView) {
 	case v.Status.Result != nil:
 		var err error
 		if v.Questions, err = v.Run.Questions(c.ctx); err != nil { // the result lacks only the question of a refused start
-			v.Questions = client.QuestionsOf(v.Status.Result)
+			v.Questions = nil
+			for _, q := range accept.QuestionsOf(v.Status.Result) {
+				v.Questions = append(v.Questions, client.Question(q))
+			}
 		}
 	case v.FailedRound() != nil:
 		v.Questions, _ = v.Run.Questions(c.ctx) // the card of that round still has the command

@@ -1,0 +1,85 @@
+package jobload
+
+import (
+	"slices"
+
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// SyncPermission lifts a guard of a sync. It is named after its key in the writer's setting sync.
+type SyncPermission string
+
+// The permissions.
+const (
+	PermitTakeOver   SyncPermission = "takeOver"
+	PermitMassDelete SyncPermission = "allowMassDelete"
+)
+
+// WithPermission returns a copy of the job in which every table that syncs has a permission.
+func (j *Job) WithPermission(p SyncPermission) (*Job, error) {
+	if p != PermitTakeOver && p != PermitMassDelete {
+		return nil, apierror.From(apierror.Usage("permission "+string(p), "", "want %s or %s", PermitTakeOver, PermitMassDelete), nil)
+	}
+	return j.withDecisions(job.Decisions{TakeOver: p == PermitTakeOver, AllowMassDelete: p == PermitMassDelete}), nil
+}
+
+func (j *Job) withDecisions(d job.Decisions) *Job {
+	once := *j
+	once.Spec = new(*j.Spec)
+	once.Spec.Setting.Every = 0
+	once.Spec.Setting.Decisions = once.Spec.Setting.Decisions.And(d)
+	return &once
+}
+
+// CheckDecisions refuses the decisions that concern no table of a job.
+func CheckDecisions(registry *plugins.Registry, spec *job.Spec, d job.Decisions) error {
+	someTable := func(has func(reader, writer *jsontree.Node) bool) bool {
+		return slices.ContainsFunc(append([]job.Rule{{}}, spec.Rules...), func(rule job.Rule) bool {
+			return has(jobtext.EditedSettings(spec.Reader, rule.Reader), jobtext.EditedSettings(spec.Writer, rule.Writer))
+		})
+	}
+	syncs := someTable(func(_, writer *jsontree.Node) bool { return job.IsSync(writer) })
+	isHistory := someTable(func(reader, _ *jsontree.Node) bool { return job.IsHistory(reader) })
+	hasPartitions := someTable(func(_, writer *jsontree.Node) bool { return writer.Get("partition") != nil })
+	switch {
+	case d.AllowMassDelete && !syncs && !hasPartitions && !mayMissPartition(registry, spec):
+		return apierror.Usage("--allow-mass-delete", "remove it",
+			"the job is no sync, and replaces no rows by those of a partition; another copy has this guard only if its source is a pipe")
+	case d.TakeOver && !syncs && !hasPartitions:
+		return apierror.Usage("--take-over", "remove it", "the job is no sync, and replaces no partition")
+	case d.ReplaceOldDay && !syncs:
+		return apierror.Usage("--replace-old-day", "remove it", "the job is no sync")
+	case d.OnGap != "" && !((d.OnGap == rowsync.CompareOnGap || d.OnGap == rowsync.SkipGap) && syncs || d.PassesGapOfHistory() && isHistory):
+		return apierror.Usage("--on-gap "+d.OnGap, "", "a sync takes compare or skip, and a history restart or skip")
+	}
+	return nil
+}
+
+// mayMissPartition reports whether a missing partition could empty the target of a job. It is also true if the plugins
+// cannot be asked yet, as before the tables of the job are known.
+func mayMissPartition(registry *plugins.Registry, spec *job.Spec) bool {
+	if removal, err := spec.Removal(registry); err == nil && removal.Extent == "" {
+		return false
+	}
+	reader, err := spec.NewReader(registry, "check", nil, nil)
+	if err != nil {
+		return true
+	}
+	defer reader.Close() // it was never opened
+	return abilities.OfReader(reader).Partitioned != nil
+}
+
+// WithRebuild returns a copy of the job that builds these tables anew.
+func (j *Job) WithRebuild(tables ...string) *Job {
+	once := *j
+	once.Spec = new(*j.Spec)
+	once.Spec.Setting.Every = 0
+	once.Spec.Setting.Rebuild = slices.Clone(tables)
+	return &once
+}

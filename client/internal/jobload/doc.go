@@ -1,0 +1,3 @@
+// Package jobload loads a job file, and gives the loaded job to an operation. It also tells what a second run of that job
+// would do to its target.
+package jobload

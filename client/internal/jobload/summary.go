@@ -1,0 +1,64 @@
+package jobload
+
+import (
+	"cmp"
+	"errors"
+	"path/filepath"
+	"strings"
+
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/route"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/jobfile/yamltext"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Summary is what a list shows of a job file; see client.JobSummary.
+type Summary struct {
+	Name           string
+	Source, Target string
+	From, To       route.Endpoint
+	MayAppend      bool
+	Mistakes       int
+	NeedsParams    bool
+}
+
+// Summarize describes a job file, also one with mistakes.
+func Summarize(env *operation.Env, file string, text []byte) *Summary {
+	tree, marks := text, []string{`"job"`, `"content"`}
+	if plain := diag.PlainText(text); yamltext.IsYAML(plain) {
+		tree, marks = yamltext.Read(plain).JSON, []string{"job:", "content:"}
+	}
+	root, _ := jsontree.Parse(tree, jsontree.Lenient)
+	at := func(path string) string {
+		if n := root.At(path); n != nil && n.Kind == jsontree.String {
+			return n.Text
+		}
+		return ""
+	}
+	side := func(name string) string {
+		return cmp.Or(at("job.content[0]."+name+".connection"), at("job.content[0]."+name+".name"))
+	}
+	o := &Summary{Source: side("reader"), Target: side("writer")}
+	j, err := Load(env, file, Options{Text: append([]byte{}, text...)})
+	problem, failed := errors.AsType[*apierror.Error](err)
+	if !failed {
+		o.Name, o.MayAppend = j.Name, MayAppend(env, j.Spec)
+		o.From, o.To = route.Endpoints(j.Spec)
+		return o
+	}
+	if !strings.Contains(string(text), marks[0]) || !strings.Contains(string(text), marks[1]) {
+		return nil
+	}
+	o.Name = cmp.Or(at("name"), strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)))
+	for _, d := range problem.Diagnostics {
+		if d.Code == diag.CodeMissingVariable {
+			o.NeedsParams = true
+		} else if d.Severity == plugins.Fail {
+			o.Mistakes++
+		}
+	}
+	return o
+}

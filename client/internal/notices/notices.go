@@ -1,0 +1,165 @@
+// Package notices lists and tests the receivers of notices, and tells them of a job that could not start. A run sends its
+// own notices.
+package notices
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/route"
+	"github.com/weft-hadoop/weft/client/internal/team"
+	"github.com/weft-hadoop/weft/internal/backend/monitor"
+	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
+)
+
+// Receiver describes a receiver of notices; see client.NoticeReceiver.
+type Receiver struct {
+	Name   string
+	Format string
+	To     string
+	Events []string
+	InJob  bool
+	Error  string
+}
+
+// Receivers lists who gets the notices of a job.
+func Receivers(env *operation.Env, j *jobload.Job) []Receiver {
+	list, own := []Receiver{}, specOrEmpty(j).Notices
+	for _, r := range job.ReceiversOf(env.Config.Site.Notices, own) {
+		to := r.URL
+		if r.Format == job.NoticeMail {
+			to = strings.Join(r.To, ", ")
+		} else if _, rest, isURL := strings.Cut(to, "://"); isURL {
+			to, _, _ = strings.Cut(rest, "/")
+		}
+		_, inJob := own[r.Name]
+		list = append(list, Receiver{Name: r.Name, Format: r.Format, To: to, Events: r.Events(), InJob: inJob})
+	}
+	return list
+}
+
+func specOrEmpty(j *jobload.Job) *job.Spec {
+	if j == nil {
+		return new(job.Spec)
+	}
+	return j.Spec
+}
+
+// Test sends a test notice to all Receivers, and returns them with their errors.
+func Test(ctx context.Context, env *operation.Env, j *jobload.Job) []Receiver {
+	list, spec := Receivers(env, j), specOrEmpty(j)
+	if len(list) == 0 {
+		return list
+	}
+	op := env.Begin("")
+	defer op.End(new(error))
+	notice := monitor.Notice{Event: job.EventTest, Job: spec.Name, Time: time.Now()}
+	for i, to := range op.NewMonitoring(ctx, spec).Notices {
+		if to.URL == "" {
+			list[i].Error = "its url or its secret cannot be read"
+		} else if err := notice.Send(ctx, to.Receiver); err != nil {
+			list[i].Error = op.Mask.Text(err.Error())
+		}
+	}
+	return list
+}
+
+// NotifyFailure sends the notices of a job file that a program cannot start, for example because Load refuses it.
+func NotifyFailure(ctx context.Context, env *operation.Env, file string, params map[string]string, on operation.Backend, cause error) {
+	var spec *job.Spec
+	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() { // a pipe cannot be read again
+		spec, _ = jobfile.Load(file, jobfile.Options{Params: params, Registry: env.Registry, Site: env.Config.Site, Getenv: env.Config.Getenv, KeepFaulty: true})
+	}
+	if spec == nil {
+		spec = &job.Spec{Name: strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), Setting: env.Config.Site.Setting()}
+	}
+	spec.Route, spec.TeamFile = route.Of(spec), jobload.TeamFileOf(file)
+	op := env.Begin("")
+	defer op.End(new(error))
+	NotStarted(ctx, op, spec, env.PlaceOf(cmp.Or(on, operation.Local), spec.Setting), cause)
+}
+
+// TakeOver moves what the receivers know of a renamed job of a team to its present file. So they learn of its recovery.
+func TakeOver(ctx context.Context, env *operation.Env, j *jobload.Job, at operation.Place) {
+	spec := j.Spec
+	if j.File == "" || spec.TeamFile == "" || spec.Route != "" || len(env.Config.Site.Notices)+len(spec.Notices) == 0 {
+		return
+	}
+	path, _ := filepath.Abs(j.File) // that has worked for TeamFile
+	folder, file, _ := team.FolderOf(path)
+	stored, err := folder.StoredJob(file)
+	if err != nil || len(stored.EarlierFiles) == 0 { // the server reports a damaged state
+		return
+	}
+	op := env.Begin("")
+	defer op.End(new(error))
+	ctx, cancel := context.WithTimeout(ctx, noticeRootWait)
+	defer cancel()
+	err = op.WithRoot(ctx, at, func(root checkpoint.Root) error { return moveNotices(ctx, root, spec, stored.EarlierFiles) })
+	if err != nil {
+		op.Log.Debug("the earlier notices cannot be read", "err", err)
+	}
+}
+
+// moveNotices gives a job the notices of the latest of its earlier files that has some, unless it has its own.
+func moveNotices(ctx context.Context, root checkpoint.Root, spec *job.Spec, earlierFiles []string) error {
+	own, ownName, err := root.Notices(ctx, spec.Name, spec.TeamFile)
+	if err != nil || len(own.Receivers) > 0 {
+		return err
+	}
+	for _, file := range slices.Backward(earlierFiles) {
+		told, name, err := root.Notices(ctx, spec.Name, file)
+		if err != nil {
+			return err
+		}
+		if len(told.Receivers) == 0 {
+			continue
+		}
+		emptied := checkpoint.Notices{Route: told.Route}
+		told.Route = own.Route
+		if err := root.PutNotices(ctx, ownName, told); err != nil {
+			return err
+		}
+		return root.PutNotices(ctx, name, emptied)
+	}
+	return nil
+}
+
+// noticeRootWait limits the wait for the folder that remembers the notices of a job.
+const noticeRootWait = 5 * time.Second
+
+// NotStarted sends the notices of a start that has failed. It does nothing if cause is nil.
+func NotStarted(ctx context.Context, op *operation.Op, spec *job.Spec, at operation.Place, cause error) {
+	failure, hasFailed := errors.AsType[*apierror.Error](apierror.From(cause, nil))
+	if !hasFailed || ctx.Err() != nil || len(op.Site.Notices)+len(spec.Notices) == 0 {
+		return
+	}
+	o := monitor.Options{Settings: op.NewMonitoring(ctx, spec), Job: spec.Name, Log: op.Log}
+	for _, at := range []operation.Place{at, {Backend: operation.Local}} { // the cluster may be what has failed
+		limited, cancel := context.WithTimeout(ctx, noticeRootWait)
+		err := op.WithRoot(limited, at, func(root checkpoint.Root) error {
+			if _, _, err := root.Notices(limited, spec.Name, ""); err != nil && at.Backend != operation.Local {
+				return err
+			}
+			o.Root = root
+			monitor.NotStarted(o, failure.Code, failure.ExitCode)
+			return nil
+		})
+		if cancel(); o.Root.FS != nil {
+			return
+		}
+		op.Log.Debug("the earlier notices cannot be read", "err", err)
+	}
+	monitor.NotStarted(o, failure.Code, failure.ExitCode)
+}

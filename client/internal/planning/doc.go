@@ -1,0 +1,2 @@
+// Package planning asks source and target what a job would do. It changes nothing. It is weft plan.
+package planning

@@ -1,0 +1,259 @@
+package planning
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/openrun"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/position"
+	"github.com/weft-hadoop/weft/client/internal/precheck"
+	"github.com/weft-hadoop/weft/client/internal/pseudonyms"
+	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Plan is what a job would do; see client.Plan.
+type Plan struct {
+	Job           *job.Spec
+	Columns       []plugins.Column
+	Targets       []plugins.Column
+	Splits        []PlannedSplit
+	Until         string
+	Begins        []position.Start
+	Remarks       []operation.Remark
+	Target        []operation.Remark
+	Size          plan.Size
+	Guarantee     plugins.Guarantee
+	Why           string
+	Delivery      plugins.Delivery
+	AcrossRuns    string
+	Values        string
+	Hidden        []string
+	Inferred      json.RawMessage
+	DDL           []string
+	SchemaChanges *plugins.SchemaChanges
+	job.StaleTargets
+	Tables   []TablePlan
+	Lacks    []job.Lack
+	ExitCode int
+}
+
+// PlannedSplit is a part of the source; see client.PlannedSplit.
+type PlannedSplit struct {
+	ID      int
+	Label   string
+	Rows    int64
+	Explain string
+}
+
+// Make asks the source and the target, and returns what the job would do.
+func Make(ctx context.Context, env *operation.Env, j *jobload.Job) (p *Plan, err error) {
+	op := env.Begin("")
+	defer op.End(&err)
+	spec, err := jobload.Use(op, j)
+	if err == nil {
+		spec, err = pseudonyms.AsInLocalRun(ctx, op, spec)
+	}
+	if err != nil {
+		return nil, err
+	}
+	open, err := op.ResolveSecrets(ctx, spec)
+	if err != nil {
+		return nil, err
+	}
+	l, err := tablesToPlan(ctx, op, open, j.Table)
+	if err != nil {
+		return nil, err
+	}
+	if !l.IsSingle() {
+		return planTables(ctx, op, spec, open, l)
+	}
+	one := l.Whole
+	if !l.IsPlain {
+		one = one.ForTable(l.List[0])
+		if spec, err = spec.ForTable(one.Table); err != nil {
+			return nil, err
+		}
+	}
+	var copied catalogues.Copy
+	if p, err = makePlan(ctx, one, &copied); err != nil {
+		return nil, err
+	}
+	if j.MayBeCut && p.ExitCode == errcode.ExitOK {
+		if err := precheck.RefuseBrokenPipe(ctx, op, open); err != nil {
+			found := []plugins.Finding{plugins.FindingOf("", err)}
+			p.Target, p.ExitCode = append(p.Target, op.Remarks(found)...), exitCodeOf(found)
+		}
+	}
+	p.Job, p.Lacks = spec.Masked(), lacks(ctx, op, one.Spec, copied)
+	return p, nil
+}
+
+// tablesToPlan returns the selected tables of a job. Leaks and foreign keys depend on the other tables, too.
+func tablesToPlan(ctx context.Context, op *operation.Op, open *job.Spec, pattern string) (openrun.Tables, error) {
+	all, err := openrun.TablesOfJob(ctx, op, open)
+	if err != nil || all.IsPlain {
+		return all, err
+	}
+	if err := guardPlannedTables(ctx, op, open, &all); err != nil {
+		return all, err
+	}
+	l, err := all.Only(pattern)
+	if err != nil {
+		return l, err
+	}
+	linked := *open
+	linked.WriterOf = open.WritersBySource(op.Registry, all.List)
+	l.Whole.Spec = &linked
+	return l, nil
+}
+
+// guardPlannedTables refuses what a local run would refuse for its hidden columns. It sets the Refusal of single tables in list.
+func guardPlannedTables(ctx context.Context, op *operation.Op, open *job.Spec, list *openrun.Tables) error {
+	o := op.CatalogueOptions(op.Pooled(open))
+	if !catalogues.HidesInRules(open) {
+		return catalogues.RefuseLeaks(ctx, o, o.Spec.ForTables(list.List))
+	}
+	return op.WithRoot(ctx, operation.Place{Backend: operation.Local}, func(root checkpoint.Root) error {
+		guarded, err := tables.Guarded(ctx, tables.Options(o), root, list.List)
+		if err == nil {
+			list.Doubts = guarded.Doubts
+		}
+		return err
+	})
+}
+
+// lacks returns what the target would lack after these copies. It leaves out those that could not be planned.
+func lacks(ctx context.Context, op *operation.Op, open *job.Spec, copies ...catalogues.Copy) []job.Lack {
+	copies = slices.DeleteFunc(copies, func(c catalogues.Copy) bool { return c.Spec == nil })
+	return job.MaskLacks(catalogues.Compare(ctx, op.CatalogueOptions(open), copies).Lacks, op.Mask.Text)
+}
+
+// makePlan plans one table, and fills in copied. It allows timeout.call for each call to source or target.
+func makePlan(ctx context.Context, r *openrun.Run, copied *catalogues.Copy) (*Plan, error) {
+	if r.SpecErr != nil {
+		return nil, r.SpecErr
+	}
+	op, open := r.Op, r.Spec
+	const questions = 4 // describe, map, split, check
+	bound := questions * time.Duration(open.Setting.Timeout.Call)
+	ctx, cancel := context.WithTimeoutCause(ctx, bound, fmt.Errorf("no answer within %v (4 times timeout.call)", bound))
+	defer cancel()
+	list, err := position.Starts(ctx, op, open)
+	if err != nil {
+		return nil, err
+	}
+	start, err := position.FirstPoint(list)
+	if err != nil {
+		return nil, err
+	}
+	made, err := plan.Make(ctx, plan.Options{Spec: open, Run: "plan", Registry: op.Registry, Start: start, WantsDDL: true,
+		Origins: &plan.Origins{FindCopy: op.CopyFinder(open)}, Log: op.Log})
+	if err != nil {
+		if ctx.Err() != nil {
+			err = errcode.New(errcode.Deadline, "plan job "+open.Name, fmt.Errorf("%w: %w", context.Cause(ctx), err))
+		}
+		return nil, err
+	}
+	columns := &job.Plan{Source: made.Plan.Source, Columns: made.Plan.Columns, Target: made.Plan.Target}
+	*copied = catalogues.Copy{Spec: open, Plan: func() *job.Plan { return columns }, Planned: made.Planned}
+	shown := &Plan{Begins: list, Columns: made.Plan.Columns, Targets: made.Plan.Target, Until: made.Plan.Until, Size: made.Size,
+		Remarks: op.Remarks(made.Findings), Guarantee: made.Guarantee, Why: made.GuaranteeReason, Delivery: made.Delivery,
+		Values: phrase.Values(open.Dialect), Inferred: made.Plan.Inferred, Hidden: made.Hidden, SchemaChanges: made.Plan.SchemaChanges}
+	if shown.Until != "" && made.Plan.HidesPosition {
+		shown.Until = plugins.SecretMask
+	}
+	for _, statement := range made.DDL {
+		shown.DDL = append(shown.DDL, op.Mask.Text(statement))
+	}
+	if shown.Splits, err = explainSplits(op, open, made.Plan); err != nil {
+		return nil, err
+	}
+	shown.AcrossRuns = promiseAcrossRuns(ctx, op, open, made.Plan)
+	found, err := targetFindings(ctx, op, open, made.Plan)
+	shown.Target, shown.ExitCode = op.Remarks(found), exitCodeOf(found)
+	return shown, err
+}
+
+// exitCodeOf returns the code with which weft check would end. An unfinished run may be the one that the user wants
+// to resume.
+func exitCodeOf(found []plugins.Finding) int {
+	for _, f := range found {
+		if f.Severity == plugins.Fail && f.Reason != plugins.ReasonUnfinished {
+			return errcode.ExitOf(errcode.OfReason(f.Reason))
+		}
+	}
+	return errcode.ExitOK
+}
+
+func explainSplits(op *operation.Op, open *job.Spec, plan *job.Plan) ([]PlannedSplit, error) {
+	reader, err := open.NewReader(op.Registry, plan.Run, plan, op.Log)
+	if err != nil {
+		return nil, err
+	}
+	explain := plugins.SourceInfoOf(reader).Explain
+	var shown []PlannedSplit
+	for _, s := range plan.Splits {
+		one := PlannedSplit{ID: s.ID, Label: s.Label, Rows: s.Rows}
+		if explain != nil {
+			if one.Explain, err = explain(s); err != nil {
+				break
+			}
+		}
+		one.Label, one.Explain = op.Mask.Text(one.Label), op.Mask.Text(one.Explain)
+		shown = append(shown, one)
+	}
+	if cerr := reader.Close(); err == nil && cerr != nil {
+		err = fmt.Errorf("close reader: %w", cerr)
+	}
+	return shown, err
+}
+
+// targetFindings returns the findings of the writer's Check.
+func targetFindings(ctx context.Context, op *operation.Op, open *job.Spec, made *job.Plan) ([]plugins.Finding, error) {
+	writer, err := open.NewWriter(op.Registry, made.Run, made, op.Log)
+	if err != nil {
+		return nil, err
+	}
+	var found []plugins.Finding
+	if checker := abilities.OfWriter(writer).Checker; checker != nil {
+		found = checker.Check(ctx)
+	}
+	err = plan.Options{Spec: open, Registry: op.Registry}.RequireEmpty(ctx, made, writer)
+	if err != nil && !slices.ContainsFunc(found, func(f plugins.Finding) bool { return f.Severity == plugins.Fail }) {
+		found = append(found, plugins.FindingOf("", err))
+	}
+	if err := writer.Close(); err != nil {
+		return nil, fmt.Errorf("close writer: %w", err)
+	}
+	return found, nil
+}
+
+// promiseAcrossRuns says where the ledger of a planned job would be. The check of the target reports an error.
+func promiseAcrossRuns(ctx context.Context, op *operation.Op, open *job.Spec, plan *job.Plan) (promise string) {
+	o := jobledger.Options{Spec: open, Registry: op.Registry, Run: plan.Run, Plan: plan, Log: op.Log}
+	_ = jobledger.With(ctx, o, func(t *jobledger.Target) error { // see above
+		place := t.Place()
+		if t.IsInTarget && t.TryWrite != nil && errors.Is(t.TryWrite(ctx), ledger.ErrUnusable) {
+			place = job.LedgerInStateFolder
+		}
+		promise = place.Promise()
+		return nil
+	})
+	return promise
+}

@@ -1,0 +1,216 @@
+package start
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/am/increment"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/openrun"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/restart"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// An incremental run can stop with its position and its visible rows apart. A run into files moves the position first, and one
+// into a table adds the rows first. No later run can go on then. Nobody repeats the run id of a job in cron, so the next start
+// resumes that run. With another state folder it repeats that run id, and the ledger has the commit.
+
+// completeStoppedIncrements completes the stopped runs that keep a position from going on. It leaves each failure to the
+// master of the new run, which refuses to double or skip rows.
+func (s *starter) completeStoppedIncrements(ctx context.Context) {
+	isDecidedByUser := s.resume != nil || s.toGiveUp != "" || s.Spec.Range != nil || s.Spec.AcceptDeleted
+	if isDecidedByUser || s.Spec.OnlySyncs() {
+		return
+	}
+	report := func(run string, err error) {
+		if err != nil {
+			s.op.Log.Info("an unfinished run was not completed", "of", run, "err", err)
+		} else {
+			s.op.Step("the unfinished run %s is complete now", run)
+		}
+	}
+	own := s.findStoppedIncrements(ctx)
+	for _, run := range own {
+		report(run, s.resumeQuietly(ctx, run))
+	}
+	for _, stopped := range s.findStoppedInLedgers(ctx) {
+		switch {
+		case slices.Contains(own, stopped.run) || stopped.run == s.Run:
+		case stopped.isHere:
+			report(stopped.run, s.resumeQuietly(ctx, stopped.run))
+		default:
+			report(stopped.run, s.repeatQuietly(ctx, stopped.run))
+		}
+	}
+}
+
+// stoppedIncrement is a run that a ledger has named. isHere says that this state folder has its plan.
+type stoppedIncrement struct {
+	run    string
+	isHere bool
+}
+
+// findStoppedInLedgers asks the ledgers for the stopped commits of other state folders, and for the interrupted runs that have
+// left no note beside their position, as those of weft 0.7.0. Only a check has shown that the client reaches the target of a
+// run on a cluster.
+func (s *starter) findStoppedInLedgers(ctx context.Context) (found []stoppedIncrement) {
+	if s.at.Backend != operation.Local && s.NoCheck || !jobtext.HasIncrements(s.Spec) || !jobledger.SharesPositions(s.Spec) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(s.Spec.Setting.Timeout.Call))
+	defer cancel()
+	list, err := openrun.TablesOfJob(ctx, s.op, s.Spec)
+	if err != nil { // the master reports it
+		return nil
+	}
+	committing, adding := make([]string, len(list.List)), make([][]string, len(list.List))
+	_ = list.Each(ctx, func(ctx context.Context, i int, t *openrun.Run) error { // no visit fails
+		if t.SpecErr == nil && t.Table.Refusal == "" {
+			committing[i], adding[i] = s.findStoppedInLedger(ctx, t.Spec)
+		}
+		return nil
+	})
+	add := func(run string, isHere bool) {
+		if run != "" && !slices.ContainsFunc(found, func(known stoppedIncrement) bool { return known.run == run }) {
+			found = append(found, stoppedIncrement{run, isHere})
+		}
+	}
+	for _, run := range slices.Sorted(slices.Values(committing)) {
+		add(run, false)
+	}
+	for _, runs := range adding {
+		if i := slices.IndexFunc(runs, func(run string) bool { return s.isInterrupted(ctx, run) }); i >= 0 {
+			add(job.WithoutTableRuns(runs[i]), true)
+		}
+	}
+	return found
+}
+
+// findStoppedInLedger returns the run for whose commit the master of one table would be refused; "" if the ledger cannot complete
+// any. The search for the position decides, because the user may have set that since, or may have made a back-fill.
+// adding has the runs of this state folder that have begun to add the rows above the position.
+func (s *starter) findStoppedInLedger(ctx context.Context, table *job.Spec) (committing string, adding []string) {
+	var found jobledger.UnfinishedIncrements
+	o := jobledger.Options{Spec: table, Registry: s.op.Registry, Run: s.Run, Root: s.root}
+	err := jobledger.With(ctx, o, func(t *jobledger.Target) (err error) {
+		found, err = t.FindUnfinishedIncrements(ctx)
+		return err
+	})
+	if err != nil {
+		return "", nil
+	}
+	adding = slices.DeleteFunc(found.Adding, func(run string) bool { return !s.beginsAtPosition(ctx, table, run) })
+	if found.Committing == nil || s.at.Backend != operation.Local { // the runs on a cluster share one state folder
+		return "", adding
+	}
+	start, _ := increment.FindStart(ctx, increment.Options{Spec: table, Run: s.Run, Registry: s.op.Registry, Root: s.root}) // its refusal is expected
+	if start == nil || !slices.Contains(found.Committing, start.StoppedRun) {
+		return "", adding
+	}
+	return start.StoppedRun, adding
+}
+
+// beginsAtPosition reports whether the plan of a run reads the rows that the next run of its table would read first.
+func (s *starter) beginsAtPosition(ctx context.Context, table *job.Spec, run string) bool {
+	plan, err := s.root.Run(run).PlanWithoutSplits(ctx)
+	if err != nil || plan.Stream == nil || plan.Increment == nil || plan.Increment.KeepsPosition {
+		return false
+	}
+	position, err := s.root.Of(table).StreamPosition(ctx, table.Name, plan.SourceKey, plan.Stream)
+	return err == nil && position.Location == plan.PositionBefore()
+}
+
+// findStoppedIncrements returns the runs that keep a position of the job from going on.
+func (s *starter) findStoppedIncrements(ctx context.Context) (runs []string) {
+	tables := []string{""}
+	if s.Spec.HasTables() {
+		tables, _ = s.root.TablesOfJob(ctx, s.Spec.Name) // the master reports a damaged state folder
+	}
+	isNew := func(run string) bool { return run != s.Run && !slices.Contains(runs, run) }
+	for _, table := range tables {
+		root := s.root
+		root.Table = table
+		positions, _ := root.AllPositions(ctx, s.Spec.Name) // see above
+		for _, p := range positions {
+			if run := job.WithoutTableRuns(p.Run); isNew(run) && hasStoppedCommit(ctx, s.root, p) {
+				runs = append(runs, run)
+			}
+			begun, _ := root.BegunRuns(ctx, s.Spec.Name, p) // see above
+			i := slices.IndexFunc(begun, func(run string) bool { return s.isInterrupted(ctx, run) })
+			if i >= 0 && isNew(job.WithoutTableRuns(begun[i])) {
+				runs = append(runs, job.WithoutTableRuns(begun[i]))
+			}
+		}
+	}
+	return runs
+}
+
+// isInterrupted reports whether a kill or an outage has stopped a run of the same job. A changed job may hide other columns,
+// so the run of an older one must not add more rows.
+func (s *starter) isInterrupted(ctx context.Context, run string) bool {
+	result, err := s.root.Run(run).Result(ctx)
+	hasCrashed := errors.Is(err, fs.ErrNotExist)
+	if !hasCrashed && (err != nil || result.State != job.StateKilled && result.ExitCode != job.ExitTemporary) {
+		return false
+	}
+	whole := job.WithoutTableRuns(run)
+	folder := s.root.Run(whole)
+	stored, err := s.op.StoredSpec(ctx, folder, whole)
+	if err != nil || !restart.SameJob(stored, s.Spec) {
+		return false
+	}
+	active, err := s.backend.Attach(ctx, &backend.Launch{Run: whole, Folder: folder, Spec: stored})
+	return active == nil && err == nil
+}
+
+// hasStoppedCommit reports whether the run that has moved a position has not completed its commit. It is false once the
+// user has set the position, or has made a back-fill.
+func hasStoppedCommit(ctx context.Context, root checkpoint.Root, p checkpoint.Position) bool {
+	if len(p.History) == 0 {
+		return false
+	}
+	newest := p.History[len(p.History)-1]
+	if newest.Run != p.Run || newest.Kind == job.SetByHand || newest.Rows == 0 {
+		return false
+	}
+	folder := root.Run(p.Run)
+	if isUnfinished, _ := folder.UnfinishedCommit(ctx); !isUnfinished { // the master reports a damaged folder
+		return false
+	}
+	// The rows of a commit without output are visible already. Its rest, such as postSql, keeps no run from going on.
+	commit, err := folder.Commit(ctx)
+	return err == nil && slices.ContainsFunc(commit.Ops, func(op plugins.Op) bool { return op.Output != "" })
+}
+
+// resumeQuietly resumes another run, and waits for its success. It sends no events, because a scheduler would take them for
+// events of the new run.
+func (s *starter) resumeQuietly(ctx context.Context, id string) error {
+	quiet := *s.op.Env
+	quiet.Config.Notify = nil
+	stopped, err := runhandle.Find(ctx, &quiet, id, runhandle.OptionsAt(s.at))
+	if err != nil {
+		return err
+	}
+	resumed, err := Resume(ctx, stopped, ResumeOptions{NoCheck: true})
+	if err != nil {
+		return err
+	}
+	return awaitSuccess(ctx, resumed)
+}
+
+func awaitSuccess(ctx context.Context, resumed *runhandle.Run) error {
+	result, err := resumed.Wait(ctx, runhandle.WaitOptions{})
+	if err == nil && result.State != job.StateSucceeded {
+		return errors.New("the run has failed again")
+	}
+	return err
+}
