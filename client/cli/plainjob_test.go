@@ -34,6 +34,7 @@ func TestSummaryKnowsWhatARerunDoes(t *testing.T) {
 		{`copy sqlite:DIR/in.db/t TARGET --replace --writer postSql=["ANALYZE"]`, "", "may not be safe: that depends on", 2},
 		{"copy sqlite:DIR/in.db sqlite:DIR/out.db --replace", "", "is safe: it replaces", 2},
 		{"copy sqlite:DIR/in.db DIR/out/ --append", "DIR/out/t", "is not safe", 4},
+		{"copy sqlite:DIR/in.db DIR/out.xlsx", "DIR/out.xlsx", "is safe: with --replace it writes the workbook again", 2},
 		{"copy sqlite:DIR/in.db/t -", "sqlite:DIR/in.db/t", "changes no table", 2},
 		{"copy sqlite:DIR/in.db/missing TARGET --append", "sqlite:DIR/in.db/t", "is safe: this run has written no rows", 2},
 	} {

@@ -164,7 +164,7 @@ func (d *dirtyRun) replayJob(out *Replayed, stored map[string]string, registry *
 	}
 	file := map[string]any{"job": map[string]any{"content": []any{content},
 		"setting": map[string]any{"errorLimit": map[string]any{"record": 0}, "timezone": d.spec.Setting.Zone,
-			sessionzone.Key: pick.If(sessionzone.IsUsedBy(d.spec.Writer.Plugin), d.spec.Setting.SessionZone, ""),
+			sessionzone.Key: pick.If(d.spec.WriterTraits(registry).SetsSessionZone, d.spec.Setting.SessionZone, ""),
 			"readAt":        cmp.Or(d.spec.Setting.ReadAt, d.plan.Created).UTC().Format(time.RFC3339Nano)}}}
 	out.Command = "weft run " + out.Job
 	if d.spec.Dialect == plugins.DialectNative {

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/openrun"
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -224,7 +225,7 @@ func replayedRows(ctx context.Context, r *openrun.Run, next *job.Spec) (rows str
 	}
 	err := r.Op.WithTarget(ctx, next, r.ID, time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
 		target := plugins.TargetInfoOf(writer)
-		if target.Removal.Extent != "" {
+		if ledger.RemovesRecentRows(target.Removal) {
 			return nil
 		}
 		if !target.Delivery.MovesFiles { // a table may be empty again, or take rows by their keys

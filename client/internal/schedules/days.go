@@ -77,7 +77,8 @@ func appendsOf(env *operation.Env, file string, o jobload.Options) map[int]plann
 		return nil
 	}
 	found := map[int]plannedAppend{}
-	for rule, spec := range jobload.JobsOfRules(env, j.Spec) {
+	jobs, _ := jobledger.JobsOfRules(j.Spec, env.Registry)
+	for rule, spec := range jobs {
 		if jobload.SecondRunOf(env, spec) == jobledger.DoublesRows {
 			reads, writes := spec.LoadSettings()
 			found[rule] = plannedAppend{reads, writes}

@@ -231,7 +231,11 @@ func (t *Target) hasAddedAllRows(ctx context.Context, l *ledger.Load) (hasRows b
 			return nil
 		}
 		rows, err := info.Duplicates(ctx, ops)
-		hasRows = rows != ""
+		if info.Delivery.MovesFiles { // a folder reports only the files of the commit that it lacks
+			hasRows = rows == ""
+		} else {
+			hasRows = rows != ""
+		}
 		return err
 	})
 	return hasRows, err

@@ -35,24 +35,16 @@ type RerunFacts struct {
 
 // Reruns returns the facts of the table that promises least. It does no I/O.
 func (o Options) Reruns() RerunFacts {
-	if !o.Spec.HasTables() {
-		return o.rerunOfTable()
+	jobs, isComplete := JobsOfRules(o.Spec, o.Registry)
+	if !isComplete {
+		return RerunFacts{RerunIsUnknown, true}
 	}
 	var all RerunFacts
 	var kinds []Rerun
-	for i, rule := range o.Spec.Rules {
-		if rule.Skip {
-			continue
-		}
+	for _, spec := range jobs {
 		one := o
-		var err error
-		if one.Spec, err = o.Spec.ForTable(o.Spec.NewTable(o.Registry, i, "example", []plugins.Table{{Schema: "example", Name: "example"}})); err != nil {
-			one.Spec, err = o.Spec.ForTable(job.Table{Rule: i}) // the rule takes no table of that name
-		}
-		facts := RerunFacts{RerunIsUnknown, true}
-		if err == nil {
-			facts = one.rerunOfTable()
-		}
+		one.Spec = spec
+		facts := one.rerunOfTable()
 		all = RerunFacts{max(all.Rerun, facts.Rerun), all.MayLeaveRows || facts.MayLeaveRows}
 		kinds = append(kinds, facts.Rerun)
 	}
@@ -60,6 +52,30 @@ func (o Options) Reruns() RerunFacts {
 		all.Rerun = RerunVaries
 	}
 	return all
+}
+
+// JobsOfRules returns the job of an example table for each rule that moves tables. A job of one table has the index 0.
+// isComplete is false if some rule gives no job.
+func JobsOfRules(spec *job.Spec, registry *plugins.Registry) (jobs map[int]*job.Spec, isComplete bool) {
+	if !spec.HasTables() {
+		return map[int]*job.Spec{0: spec}, true
+	}
+	jobs, isComplete = map[int]*job.Spec{}, true
+	for i, rule := range spec.Rules {
+		if rule.Skip {
+			continue
+		}
+		one, err := spec.ForTable(spec.NewTable(registry, i, "example", []plugins.Table{{Schema: "example", Name: "example"}}))
+		if err != nil { // the rule takes no table of that name
+			one, err = spec.ForTable(job.Table{Rule: i})
+		}
+		if err != nil {
+			isComplete = false
+			continue
+		}
+		jobs[i] = one
+	}
+	return jobs, isComplete
 }
 
 func (o Options) rerunOfTable() RerunFacts {

@@ -51,6 +51,3 @@ func Note(setup plugins.Setup, what, side, serverZone string) []plugins.Finding 
 
 // IsDefault reports whether the SQL of a job runs in UTC only because the job names no zone.
 func IsDefault(setup plugins.Setup) bool { return setup.SessionZone == "" && !setup.ToolSessions }
-
-// IsUsedBy reports whether a plugin obeys the setting.
-func IsUsedBy(plugin string) bool { return plugin == "mysql" || plugin == "postgresql" }
