@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/faulty"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
 	"github.com/weft-hadoop/weft/internal/run/enginetest"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 var errDead = errors.New("the process died here")
@@ -44,14 +46,52 @@ func TestCrashAtEveryStep(t *testing.T) {
 	}
 }
 
-// crashAt dies at step k, and then once more at step k of the second life, so
-// that recovering is interrupted as well.
+// TestTablesCrashAtEveryStep is TestCrashAtEveryStep for tables that share the writes of their journals. The order of their steps
+// varies, so a step of the last run may not exist in this one.
+func TestTablesCrashAtEveryStep(t *testing.T) {
+	newFixture := func() *enginetest.Fixture {
+		fixture := crashFixture()
+		fixture.Tables = []string{"a", "b", "c"}
+		return fixture
+	}
+	golden := faulty.Wrap(mem.New(mem.Options{Leases: true}))
+	synctest.Test(t, func(t *testing.T) {
+		fixture := newFixture()
+		mustRun(t, newLife(t, fixture, fixture.Spec(2), golden))
+	})
+	if !slices.ContainsFunc(golden.Trace(), func(op faulty.Op) bool { return isShared(op.To) }) {
+		t.Fatal("the tables have shared no write")
+	}
+	for k := 1; k <= golden.Durable(); k++ {
+		for _, when := range []faulty.When{faulty.Before, faulty.After} {
+			t.Run(fmt.Sprintf("%d/%v", k, when), bubble(func(t *testing.T) {
+				fixture := newFixture()
+				spec := fixture.Spec(2)
+				l := newLife(t, fixture, spec, afterTwoDeaths(t, fixture, spec, true, k, when))
+				if result := mustRun(t, l); result.State != job.StateSucceeded || result.RowsWritten != 3*2*7 {
+					t.Errorf("result: %+v", result)
+				}
+				checkTarget(t, l, nil)
+			}))
+		}
+	}
+}
+
 func crashAt(t *testing.T, leases bool, k int, when faulty.When) {
-	store := mem.New(mem.Options{Leases: leases, RecoverPolls: 0,
-		Keep: func(_ string, durable, written int64) int64 { return (durable + written) / 2 }})
 	fixture := crashFixture()
 	spec := fixture.Spec(1)
 	spec.Setting.UnitBytes = 3 * 16
+	result := mustSucceed(t, newLife(t, fixture, spec, afterTwoDeaths(t, fixture, spec, leases, k, when)))
+	if result.MasterAttempts < 1 || result.Attempts < fixture.Splits {
+		t.Errorf("result %+v does not count what happened", result)
+	}
+}
+
+// afterTwoDeaths dies at step k, and then once more at step k of the second life, so that recovering is interrupted as well. It
+// returns the file system of the third life.
+func afterTwoDeaths(t *testing.T, fixture *enginetest.Fixture, spec *job.Spec, leases bool, k int, when faulty.When) *mem.FS {
+	store := mem.New(mem.Options{Leases: leases, RecoverPolls: 0,
+		Keep: func(_ string, durable, written int64) int64 { return (durable + written) / 2 }})
 	for range 2 {
 		victim := store.Client()
 		f := faulty.Wrap(victim)
@@ -63,8 +103,5 @@ func crashAt(t *testing.T, leases bool, k int, when faulty.When) {
 			t.Fatalf("a dying process did not end: %+v, %v", result, err)
 		}
 	}
-	result := mustSucceed(t, newLife(t, fixture, spec, store.Client()))
-	if result.MasterAttempts < 1 || result.Attempts < fixture.Splits {
-		t.Errorf("result %+v does not count what happened", result)
-	}
+	return store.Client()
 }

@@ -42,6 +42,11 @@ func (l *manyTables) findTables(ctx context.Context) (_ *tableList, err error) {
 	if err := l.m.folder.AllowTableRuns(ctx); err != nil {
 		return nil, err
 	}
+	shared, err := l.m.journal.ShareWithTables(ctx)
+	if err != nil {
+		return nil, err
+	}
+	l.shared.Store(shared)
 	l.chooseRecordingTable(t.list.Tables)
 	l.writerOf = l.m.o.Spec.WritersBySource(l.m.o.Registry, t.list.Tables)
 	if err := l.findUnfinished(ctx, t); err != nil {
@@ -244,7 +249,7 @@ func (l *manyTables) planIncrement(ctx context.Context, table job.Table) (err er
 		return err
 	}
 	defer job.Close("journal", journal, &err)
-	return t.run.StorePlan(ctx, state)
+	return t.run.StorePlan(ctx, journal, state)
 }
 
 // errPlannedLate keeps an incremental table from moving its position past rows that the snapshot does not have.

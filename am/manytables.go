@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/am/schemacopy"
 	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
@@ -40,6 +41,8 @@ type manyTables struct {
 	isUnchanged map[string]bool
 	// kept is set before the first table is planned. It is nil if the job keeps no plans.
 	kept *tablerun.KeptPlans
+	// shared is set before the first table is planned. It is nil if each table keeps its own files.
+	shared atomic.Pointer[checkpoint.SharedJournal]
 	// isDropped has the tables that the source has lost during the run. searching has a value while one of them uses vanished.
 	isDropped map[string]bool
 	searching chan struct{}
@@ -61,7 +64,7 @@ func (l *manyTables) tableOf(table job.Table) (tablerun.Table, error) {
 	}
 	spec.WriterOf = l.writerOf
 	id := job.TableRun(o.Run, table.Name)
-	return tablerun.Table{ID: id, Folder: o.Root.Run(id), Root: o.Root.Of(spec), Spec: spec, Registry: o.Registry,
+	return tablerun.Table{ID: id, Folder: l.shared.Load().For(o.Root.Run(id)), Root: o.Root.Of(spec), Spec: spec, Registry: o.Registry,
 		Log: o.Log.With("table", table.Name)}, nil
 }
 
@@ -201,6 +204,7 @@ func (l *manyTables) tableEnded(t *tableRun, result *job.Result, err error) {
 
 func (l *manyTables) close(ctx context.Context, _, isReplaced bool) error {
 	_ = l.m.o.Spec.Pool.Close() // its connections are idle
+	l.shared.Load().Close()
 	if l.kept == nil || isReplaced {
 		return nil
 	}

@@ -86,6 +86,9 @@ func simulate(t *testing.T, n int, setUp func(*simulation)) {
 			t.Errorf("%s: not once", what)
 		}
 	}
+	if seen["state on a store"] == 0 && seen["fault at a shared write"] == 0 && n >= 100 {
+		t.Error("no fault has met a shared write")
+	}
 }
 
 // simulation is one life.
@@ -99,6 +102,8 @@ type simulation struct {
 	// slowness stretches the time of the rows of split 0. dividing has a value when a split is being divided.
 	slowness time.Duration
 	dividing chan struct{}
+	// sharing has a value when the tables are writing a file together.
+	sharing chan struct{}
 
 	mu       sync.Mutex
 	random   *rand.Rand
@@ -111,7 +116,7 @@ type simulation struct {
 func newSimulation(t *testing.T, seed uint64) *simulation {
 	r := rand.New(rand.NewPCG(seed, 1))
 	s := &simulation{t: t, random: r, happened: map[string]int{}, stalled: map[int]time.Time{},
-		frozen: map[string]time.Time{}, troubled: true, slowness: 1, dividing: make(chan struct{}, 1)}
+		frozen: map[string]time.Time{}, troubled: true, slowness: 1, dividing: make(chan struct{}, 1), sharing: make(chan struct{}, 1)}
 	s.fixture = &enginetest.Fixture{Dir: "/out", Splits: 1 + r.IntN(5), Rows: r.IntN(400), BatchRows: 1 + r.IntN(60), NoPositions: r.IntN(8) == 0}
 	if r.IntN(2) == 0 {
 		s.fixture.Database = &enginetest.Database{OnCommit: s.onCommit, OnRead: s.onRead}
@@ -258,6 +263,9 @@ func (s *simulation) onRead(context.Context) error {
 
 // files is a master's file system: each durable operation takes a while, and now and then its answer is lost.
 func (s *simulation) files(_ *attempt, inner fsys.FS) fsys.FS {
+	if client, ok := inner.(*mem.FS); ok {
+		inner = &slowSharing{client, s}
+	}
 	f := faulty.Wrap(inner)
 	f.Add(faulty.Rule{When: faulty.After, Err: fsys.ErrOutcomeUnknown, Match: func(op faulty.Op) bool {
 		if op.Durable == 0 || op.Kind == faulty.Create || op.Kind == faulty.CreateExclusive || !s.trouble(60) {
@@ -268,6 +276,34 @@ func (s *simulation) files(_ *attempt, inner fsys.FS) fsys.FS {
 	}})
 	return f
 }
+
+// slowSharing lets time pass around the write of a file that tables share, so that others collect behind it. Now and then it
+// invites a fault.
+type slowSharing struct {
+	*mem.FS
+	s *simulation
+}
+
+func (f *slowSharing) RenameNoReplace(ctx context.Context, from, to string) error {
+	if !isShared(to) {
+		return f.FS.RenameNoReplace(ctx, from, to)
+	}
+	invite := func() {
+		if f.s.trouble(20) {
+			select {
+			case f.s.sharing <- struct{}{}:
+			default:
+			}
+		}
+		_ = wait(ctx, f.s.below(50*time.Millisecond)) // the rename notices the end
+	}
+	f.s.note("shared write")
+	invite()
+	defer invite()
+	return f.FS.RenameNoReplace(ctx, from, to)
+}
+
+func isShared(name string) bool { return strings.HasPrefix(name, "/weft/runs/r1/shared/") }
 
 // master is the target as a master sees it.
 func (s *simulation) master() *enginetest.Fixture {
@@ -307,6 +343,10 @@ func (s *simulation) live() {
 				s.happen()
 			case <-s.current.ended: // the next round sees that
 			}
+		case <-s.sharing:
+			timer.Stop()
+			s.note("fault at a shared write")
+			s.happen()
 		case <-s.current.ended:
 			timer.Stop()
 			if s.ended() {

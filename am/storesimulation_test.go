@@ -40,6 +40,7 @@ func TestAStoreWithoutConditionsFailsTheSimulation(t *testing.T) {
 
 // useStore moves the run folder to a store on which each request takes a while.
 func (s *simulation) useStore() {
+	s.note("state on a store")
 	bucket := mem.NewBucket(mem.BucketOptions{IgnoresCondition: *ignoresCondition, NoCheck: true, LosesAnswers: s.pick(2) == 0,
 		Request: func(op, name string) {
 			if op != "open" || path.Ext(name) != ".json" { // containers read these under a mutex, which would stop the clock

@@ -48,7 +48,7 @@ func (r *Run) prepareAll(ctx context.Context, state *checkpoint.State) error {
 	if err := r.journal.Compact(ctx); err != nil {
 		return err
 	}
-	if err := r.loadPlan(ctx, state); err != nil {
+	if err := r.loadPlan(ctx, r.journal.Journal, state); err != nil {
 		return err
 	}
 	r.o.Parent.Planned(r.Spec, r.plan)
@@ -190,7 +190,7 @@ func (r *Run) prepareTarget(ctx context.Context, target plugins.Committer, state
 
 // loadPlan loads the run's plan, or makes and stores it. It fails if the journal does not
 // match the plan, because a new plan could duplicate or lose rows.
-func (r *Run) loadPlan(ctx context.Context, state *checkpoint.State) error {
+func (r *Run) loadPlan(ctx context.Context, journal *checkpoint.Journal, state *checkpoint.State) error {
 	r.hasNewFolder = state.IsNew
 	stored, splits, err := r.storedPlan(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -201,7 +201,7 @@ func (r *Run) loadPlan(ctx context.Context, state *checkpoint.State) error {
 			return err
 		}
 		if stored, err = r.keptOrNewPlan(ctx); err == nil {
-			stored, splits, err = r.storePlan(ctx, stored)
+			stored, splits, err = r.storePlan(ctx, journal, stored)
 		}
 	}
 	if err != nil {
@@ -229,9 +229,9 @@ func (r *Run) storedPlan(ctx context.Context) (*job.Plan, *checkpoint.Splits, er
 }
 
 // StorePlan makes and stores the plan, unless the folder has one. It moves no rows, and a later Run continues.
-func (r *Run) StorePlan(ctx context.Context, state *checkpoint.State) error {
+func (r *Run) StorePlan(ctx context.Context, journal *checkpoint.Journal, state *checkpoint.State) error {
 	r.o.IsFirstPlan = false // the later Run would take the blocks of an initial load for those of another master, and plan again
-	err := r.loadPlan(ctx, state)
+	err := r.loadPlan(ctx, journal, state)
 	if err == nil {
 		err = r.claimRows(ctx)
 	}
@@ -319,10 +319,10 @@ func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 }
 
 // storePlan stores a new plan, and takes the splits out of it. If another generation was faster, it returns that plan.
-func (r *Run) storePlan(ctx context.Context, made *job.Plan) (*job.Plan, *checkpoint.Splits, error) {
+func (r *Run) storePlan(ctx context.Context, journal *checkpoint.Journal, made *job.Plan) (*job.Plan, *checkpoint.Splits, error) {
 	splits, err := checkpoint.PackSplits(made.Splits)
 	if made.Splits = nil; err == nil {
-		err = r.Folder.PutPackedPlan(ctx, made, splits)
+		err = journal.PutPlan(ctx, made, splits)
 	}
 	if errors.Is(err, fs.ErrExist) {
 		return r.Folder.PackedPlan(ctx)

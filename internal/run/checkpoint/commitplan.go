@@ -79,6 +79,9 @@ func (f Folder) Commit(ctx context.Context) (*Commit, error) {
 	}
 	data, err := fsys.ReadFile(ctx, f.FS, name, maxFileBytes)
 	if err != nil {
+		data, err = f.readShared(ctx, commitName, err)
+	}
+	if err != nil {
 		return nil, err
 	}
 	c := new(Commit)
@@ -97,6 +100,9 @@ func (f Folder) UnfinishedCommit(ctx context.Context) (bool, error) {
 	name, err := f.journalStore(0).findCommit(ctx)
 	if err == nil {
 		_, err = f.FS.Stat(ctx, name)
+	}
+	if err != nil {
+		_, err = f.readShared(ctx, commitName, err)
 	}
 	return err == nil, ignoreAbsent(err)
 }

@@ -8,6 +8,7 @@
 //	   plan.json                 written atomically, never changed
 //	   tables.json               in its place, the list of a run with many tables
 //	   tables/<hash>/            the run folder of each table, without format, spec and key
+//	   shared/                   the small files of those tables, written together; see SharedJournal
 //	   binary.json               which uploaded program the run uses
 //	   submit-000001             an application of the run, announced before it is submitted
 //	   gen-000002                a generation, claimed by create-without-overwrite

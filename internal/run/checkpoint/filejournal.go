@@ -65,6 +65,9 @@ func (j *fileJournal) read(ctx context.Context) (*State, error) {
 // fence stops all earlier generations from writing to their journals.
 func (j *fileJournal) fence(ctx context.Context) error {
 	f, generation := j.folder, j.generation
+	if err := f.fenceShared(ctx); err != nil {
+		return err
+	}
 	entries, err := f.FS.List(ctx, f.Dir)
 	if err != nil {
 		return fmt.Errorf("fence predecessors: %w", err)
@@ -242,6 +245,9 @@ func (j *fileJournal) setAside(ctx context.Context, backup string) error {
 		if err := f.FS.RenameNoReplace(ctx, path.Join(f.Dir, name), path.Join(backup, name)); ignoreAbsent(err) != nil {
 			return err
 		}
+	}
+	if err := f.setSharedAside(ctx); err != nil {
+		return err
 	}
 	if err := f.Create(ctx); err != nil { // recreates the folder of dirty rows
 		return err

@@ -50,7 +50,7 @@ const (
 	inboxFormat = 7
 	// snakeCaseFormat is needed by a job that spells names in snake_case. weft 0.8.0 would keep the names of the source.
 	snakeCaseFormat = 7
-	// leanTablesFormat is needed by tables without table.json, whose journals have records in names. weft 0.8.0 would miss those.
+	// leanTablesFormat is needed by tables without table.json, whose journals have records in names or in shared files. weft 0.8.0 would miss those.
 	leanTablesFormat = 7
 	// Format is the newest one.
 	Format = partFormat

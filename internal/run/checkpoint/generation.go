@@ -46,6 +46,11 @@ func Open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 // open gives the journal the next generation.
 func (j *Journal) open(ctx context.Context, owner string) (*State, error) {
 	f := j.folder
+	if f.shared != nil && j.generation == 0 {
+		if state, err := j.openShared(ctx); state != nil || err != nil {
+			return state, err
+		}
+	}
 	if err := f.CheckFormat(ctx); err != nil {
 		return nil, err
 	}

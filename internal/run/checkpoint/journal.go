@@ -50,6 +50,10 @@ func (f Folder) journalStore(generation int64) journalStore {
 	if store, ok := fsys.AsObjectStore(f.FS); ok {
 		return &objectJournal{folder: f, store: store, generation: generation}
 	}
+	return f.fileJournal(generation)
+}
+
+func (f Folder) fileJournal(generation int64) *fileJournal {
 	return &fileJournal{folder: f, generation: generation, dir: path.Join(f.Dir, liveJournals.Name(generation))}
 }
 
@@ -80,6 +84,15 @@ func (j *Journal) Generation() int64 { return j.generation }
 // PutResult stores the result. It returns ErrFenced if a later generation was claimed, whose result
 // must stay.
 func (j *Journal) PutResult(ctx context.Context, r *job.Result) error {
+	if j.folder.shared != nil && r.State == job.StateSucceeded { // RemoveFailure could not remove any other result there
+		data, err := encode(resultName, r)
+		if err != nil {
+			return err
+		}
+		if isStored, err := j.share(ctx, resultName, data); isStored || err != nil {
+			return err
+		}
+	}
 	if err := j.folder.checkNewest(ctx, j.generation); err != nil {
 		return err
 	}

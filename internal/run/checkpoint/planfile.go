@@ -103,12 +103,32 @@ func (f Folder) PutPlan(ctx context.Context, p *job.Plan) error {
 
 // PutPackedPlan is PutPlan with other splits than those of the plan.
 func (f Folder) PutPackedPlan(ctx context.Context, p *job.Plan, splits *Splits) error {
+	data, err := encodePlan(p, splits)
+	if err != nil {
+		return err
+	}
+	return f.putPlan(ctx, data)
+}
+
+// PutPlan is PutPackedPlan for the folder of the journal. It may also return ErrFenced.
+func (j *Journal) PutPlan(ctx context.Context, p *job.Plan, splits *Splits) error {
+	data, err := encodePlan(p, splits)
+	if err != nil {
+		return err
+	}
+	if isStored, err := j.share(ctx, planName, data); isStored || err != nil {
+		return err
+	}
+	return j.folder.putPlan(ctx, data)
+}
+
+func encodePlan(p *job.Plan, splits *Splits) ([]byte, error) {
 	head, err := json.Marshal(struct {
 		*job.Plan
 		Splits []plugins.Split `json:"splits,omitempty"` // hides those of the plan
 	}{Plan: p})
 	if err != nil {
-		return fmt.Errorf("encode %s: %w", planName, err)
+		return nil, fmt.Errorf("encode %s: %w", planName, err)
 	}
 	data := make([]byte, 0, len(head)+len(splitsBegin)+splits.bytes+splits.Len()+len(splitsEnd)+2)
 	data = append(append(data, head[:len(head)-1]...), splitsBegin...)
@@ -118,7 +138,11 @@ func (f Folder) PutPackedPlan(ctx context.Context, p *job.Plan, splits *Splits) 
 			data, separator = append(append(data, separator...), line[:len(line)-1]...), ",\n"
 		}
 	}
-	name, data := path.Join(f.Dir, planName), append(data, "\n"+splitsEnd+"\n"...)
+	return append(data, "\n"+splitsEnd+"\n"...), nil
+}
+
+func (f Folder) putPlan(ctx context.Context, data []byte) error {
+	name := path.Join(f.Dir, planName)
 	if f.IsOnObjectStore() {
 		return fsys.WriteFileOnce(ctx, f.FS, name, data, filePerm)
 	}
@@ -156,7 +180,7 @@ func (f Folder) PackedPlan(ctx context.Context) (p *job.Plan, splits *Splits, er
 // an older release, then gets a plan with splits and no lines.
 func (f Folder) readPlan(ctx context.Context, then func(*job.Plan, *bufio.Reader) error) (_ *job.Plan, err error) {
 	name := path.Join(f.Dir, planName)
-	file, err := f.FS.Open(ctx, name)
+	file, err := f.openPlan(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -183,6 +207,15 @@ func (f Folder) readPlan(ctx context.Context, then func(*job.Plan, *bufio.Reader
 	p.Splits = nil
 	p.UseOlderRules()
 	return p, nil
+}
+
+func (f Folder) openPlan(ctx context.Context) (io.ReadCloser, error) {
+	file, err := f.FS.Open(ctx, path.Join(f.Dir, planName))
+	if err == nil {
+		return file, nil
+	}
+	data, err := f.readShared(ctx, planName, err)
+	return io.NopCloser(bytes.NewReader(data)), err
 }
 
 func readSplits(from io.Reader) (*Splits, error) {

@@ -2,6 +2,7 @@ package checkpoint
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/hex"
@@ -77,6 +78,27 @@ func journals(ctx context.Context, f Folder, kinds ...fsys.Series) ([]*pastJourn
 		}
 		j.sort(files)
 	}
+	return withSharedFiles(ctx, f, all)
+}
+
+// withSharedFiles adds the files that the first generation of a table has in the shared journal. It looks for them after the
+// others, which follow them. An image replaces them all.
+func withSharedFiles(ctx context.Context, f Folder, all []*pastJournal) ([]*pastJournal, error) {
+	if slices.ContainsFunc(all, func(j *pastJournal) bool { return len(j.images) > 0 }) {
+		return all, nil
+	}
+	shared, err := f.findShared(ctx, func(name string) bool { return path.Ext(name) == ".j" })
+	if err != nil || len(shared.numbers) == 0 {
+		return all, err
+	}
+	if len(all) == 0 || all[0].generation > 1 {
+		all = slices.Insert(all, 0, &pastJournal{folder: f, dir: path.Join(f.Dir, liveJournals.Name(1)), generation: 1})
+	}
+	for name := range shared.numbers {
+		number, _ := fileNumber(name)
+		all[0].files = append(all[0].files, journalFile{number: number, name: name, shared: &shared})
+	}
+	all[0].sort(nil)
 	return all, nil
 }
 
@@ -123,6 +145,8 @@ type journalFile struct {
 	name   string
 	// inName is its data in hexadecimal digits; "" if the data is in the file.
 	inName string
+	// shared is nil unless the file is in the shared journal.
+	shared *sharedFiles
 }
 
 func (j *pastJournal) sort(files []fsys.Info) {
@@ -175,7 +199,12 @@ func (j *pastJournal) loadImage(ctx context.Context, state *State) error {
 }
 
 func (j *pastJournal) parse(ctx context.Context, file journalFile) (e entry, err error) {
-	if file.inName == "" {
+	if file.shared != nil {
+		var data []byte
+		if data, err = file.shared.read(ctx, file.name); err == nil {
+			e, err = parseFile(bufio.NewReader(bytes.NewReader(data)))
+		}
+	} else if file.inName == "" {
 		e, err = readWith(ctx, j.folder.FS, path.Join(j.dir, file.name), parseFile)
 	} else if e, err = parseFile(bufio.NewReader(hex.NewDecoder(strings.NewReader(file.inName)))); err != nil || !e.isWhole {
 		err = fmt.Errorf("%w: the name has no whole records", ErrCorrupt) // no kill cuts a name

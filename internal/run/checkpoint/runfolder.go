@@ -49,6 +49,9 @@ type Folder struct {
 	// FS holds the folder, Dir is its name there.
 	FS  fsys.FS
 	Dir string
+
+	// shared is nil unless SharedJournal.For has returned the folder.
+	shared *SharedJournal
 }
 
 // Create creates the folder, its parents and the folder of dirty rows, and stores the format
@@ -179,6 +182,9 @@ func checkSize(name string, data []byte) error {
 
 func get[T any](ctx context.Context, f Folder, name string) (*T, error) {
 	data, err := fsys.ReadFile(ctx, f.FS, path.Join(f.Dir, name), maxFileBytes)
+	if err != nil {
+		data, err = f.readShared(ctx, name, err)
+	}
 	if err != nil {
 		return nil, err
 	}
