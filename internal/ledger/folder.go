@@ -12,6 +12,7 @@ import (
 	"syscall"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/parallel"
 )
 
 // Folder is a Store on a file system or an object store. Each text has a folder, in which the file with the highest number
@@ -134,7 +135,12 @@ func (f Folder) write(ctx context.Context, files textFiles, text string, revisio
 	if err != nil {
 		return err
 	}
-	entries, err := f.FS.List(ctx, files.dir)
+	var entries []fsys.Info
+	parallel.Do(func() { entries, err = f.FS.List(ctx, files.dir) }, func() {
+		if revision > 1 { // it counts no longer, whatever the listing shows
+			_ = f.FS.Remove(ctx, path.Join(files.dir, files.names.Name(revision-1))) // the next writer tries again
+		}
+	})
 	if err != nil {
 		return err
 	}
@@ -145,14 +151,14 @@ func (f Folder) write(ctx context.Context, files textFiles, text string, revisio
 	return f.removeOlder(ctx, files, entries, revision)
 }
 
-// removeOlder returns ErrChanged if a higher number exists. The caller's number may then have been free only because
-// a later writer had removed its file.
+// removeOlder removes the files before the last but one. It returns ErrChanged if a higher number exists. The caller's number may
+// then have been free only because a later writer had removed its file.
 func (f Folder) removeOlder(ctx context.Context, files textFiles, entries []fsys.Info, own int64) error {
 	if files.names.Newest(entries) > own {
 		return ErrChanged
 	}
 	for _, e := range entries {
-		if n, ok := files.names.Number(e.Name); ok && n < own {
+		if n, ok := files.names.Number(e.Name); ok && n < own-1 {
 			_ = f.FS.Remove(ctx, path.Join(files.dir, e.Name)) // the next writer tries again
 		}
 	}

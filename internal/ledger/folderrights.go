@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/parallel"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -153,13 +154,14 @@ type Adjustment struct {
 // FollowTable gives an existing ledger the rights that its table has now, as far as the account owns the ledger. It reports
 // no error, because the next read or write does.
 func (f Folder) FollowTable(ctx context.Context) Adjustment {
-	table, err := f.tableRights(ctx)
+	var table, has fsys.Rights
+	var err, ownErr error
+	parallel.Do(func() { table, err = f.tableRights(ctx) }, func() { has, ownErr = fsys.RightsOf(ctx, f.FS, f.Dir) })
 	if err != nil {
 		return Adjustment{HasTable: !errors.Is(err, fs.ErrNotExist)}
 	}
 	done, want := Adjustment{HasTable: true}, f.rightsBeside(table)
-	has, err := fsys.RightsOf(ctx, f.FS, f.Dir)
-	if err != nil || has.Equal(want.For(has.Owner, has.Group)) {
+	if ownErr != nil || has.Equal(want.For(has.Owner, has.Group)) {
 		return done
 	}
 	unfinished := want

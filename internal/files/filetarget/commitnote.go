@@ -56,9 +56,12 @@ func (t *Target) noteCommit(ctx context.Context, op plugins.Op) error {
 	if isDue := !t.noted.IsZero() && time.Since(t.noted) > noteRenewal; !isFirst && !isDue {
 		return nil
 	}
-	staging, entries, err := t.listStaging(ctx)
-	if err != nil || !hasGeneration(entries) {
-		return ignoreMissing(err) // the commit has already ended
+	staging := t.found.name
+	if isJustPlanned := isFirst && t.hasAudited && t.store == nil && staging != ""; !isJustPlanned {
+		name, entries, err := t.listStaging(ctx)
+		if staging = name; err != nil || !hasGeneration(entries) {
+			return ignoreMissing(err) // the commit has already ended
+		}
 	}
 	now := time.Now()
 	note := commitNote{Folder: t.at.Name, Prefix: t.Prefix, Hash: t.hash(), Partition: t.Partition, Written: now.UTC()}

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/parallel"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -78,15 +79,22 @@ func (p *ledgerPlace) find(ctx context.Context) (entries []fsys.Info, _ error) {
 	if p.found != nil {
 		return nil, nil
 	}
-	isInside, inside, err := p.look(ctx, p.inside)
-	if err != nil {
-		return nil, err
+	var isInside, isBeside, isParentOpen bool
+	var inside, beside []fsys.Info
+	var parentOwner string
+	var insideErr, besideErr, err error
+	p.isPlanted = false
+	parallel.Do(
+		func() { isInside, inside, insideErr = p.look(ctx, p.inside) },
+		func() { isBeside, beside, besideErr = p.look(ctx, p.beside) },
+		func() { parentOwner, isParentOpen, err = p.describeParent(ctx) })
+	if isParentOpen && insideErr == nil {
+		err = p.lookForStranger(ctx, parentOwner, isInside)
 	}
-	if err := p.lookForStranger(ctx, isInside); err != nil {
-		return nil, filesource.Classed("open the ledger", err)
+	if p.isPlanted {
+		isBeside, besideErr = false, nil
 	}
-	isBeside, beside, err := p.look(ctx, p.beside)
-	switch {
+	switch err := cmp.Or(insideErr, filesource.Classed("open the ledger", err), besideErr); {
 	case err != nil:
 		return nil, err
 	case isBeside && isInside:
@@ -232,14 +240,9 @@ func ignoreAbsent(err error) error {
 	return ignoreMissing(err)
 }
 
-// lookForStranger sets p.isPlanted. It refuses the run if the stranger may have loaded the table.
-func (p *ledgerPlace) lookForStranger(ctx context.Context, isInside bool) error {
+// lookForStranger is for an open parent. It sets p.isPlanted, and refuses the run if the stranger may have loaded the table.
+func (p *ledgerPlace) lookForStranger(ctx context.Context, parentOwner string, isInside bool) error {
 	f := p.beside
-	p.isPlanted = false
-	parentOwner, isOpen, err := p.describeParent(ctx)
-	if !isOpen {
-		return err
-	}
 	found, err := fsys.RightsOf(ctx, f.FS, f.Dir)
 	if err != nil || found.Owner == parentOwner {
 		return ignoreAbsent(err)

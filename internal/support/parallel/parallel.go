@@ -1,10 +1,11 @@
 // Package parallel runs a function for the items of a list, several at a time. The first error
-// ends the work.
+// ends the work. It also runs a few independent calls at the same time.
 package parallel
 
 import (
 	"cmp"
 	"context"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
 )
@@ -22,4 +23,14 @@ func Each[T any](ctx context.Context, limit int, items []T, fn func(ctx context.
 		group.Go(func() error { return fn(ctx, i, item) })
 	}
 	return group.Wait()
+}
+
+// Do runs all functions at the same time, and waits for them. Each keeps its own result.
+func Do(first func(), others ...func()) {
+	var running sync.WaitGroup
+	defer running.Wait()
+	for _, fn := range others {
+		running.Go(fn)
+	}
+	first()
 }

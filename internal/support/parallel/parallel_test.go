@@ -47,3 +47,13 @@ func TestSkippedItemsAreAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestDoRunsAllAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		meeting, got := make(chan int), 0
+		Do(func() { meeting <- 1 }, func() { meeting <- 2 }, func() { got = <-meeting + <-meeting })
+		if got != 3 {
+			t.Errorf("the last function has got %d", got)
+		}
+	})
+}
