@@ -57,7 +57,7 @@ func (s sharedFiles) read(ctx context.Context, name string) ([]byte, error) {
 			return data, nil
 		}
 	}
-	return nil, fmt.Errorf("read %s: %w: it has lost %s", s.index.nameOf(s.numbers[name]), ErrCorrupt, name)
+	return nil, fmt.Errorf("read %s: %w: it has lost %s", s.index.nameOf(s.numbers[name]), errSharedCorrupt, name)
 }
 
 // readShared follows the failed read of a file in the folder. If that is missing, it returns the shared file of the name. If there

@@ -13,7 +13,14 @@ import (
 	"sync"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/plugins"
 )
+
+// errSharedCorrupt is ErrCorrupt for a shared journal. No start from scratch helps, because the damage may hide the commit of any table.
+var errSharedCorrupt error = (&plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: ErrCorrupt}).
+	WithAdvice(remedy.Hint("%s; restore that file, or take a new %s", remedy.NothingChanged, remedy.RunID))
 
 // sharedIndex knows in which file of a shared journal each file of a table is. Those files never change, so it reads each only
 // once. It is safe for concurrent use.
@@ -72,7 +79,7 @@ func (f Folder) findSharedIndex(ctx context.Context) (*sharedIndex, error) {
 		return nil, fmt.Errorf("look for the journal of the tables: %w", err)
 	}
 	if len(entries) > 1 {
-		return nil, fmt.Errorf("%s: %w: it has %d entries", dir, ErrCorrupt, len(entries))
+		return nil, fmt.Errorf("%s: %w: it has %d entries", dir, errSharedCorrupt, len(entries))
 	}
 	if len(entries) == 0 {
 		return nil, nil
@@ -187,9 +194,9 @@ func (x *sharedIndex) readNewFiles(ctx context.Context) error {
 func (x *sharedIndex) readFile(ctx context.Context, number int64) ([]frame, error) {
 	e, err := readWith(ctx, x.files, x.nameOf(number), parseFile)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = fmt.Errorf("%w: it is missing", ErrCorrupt)
-	} else if err == nil && (!e.isWhole || e.first != number || len(e.frames) == 0) {
-		err = fmt.Errorf("%w: it is incomplete, or has another number", ErrCorrupt)
+		err = fmt.Errorf("%w: it is missing", errSharedCorrupt)
+	} else if errors.Is(err, ErrCorrupt) || err == nil && (!e.isWhole || e.first != number || len(e.frames) == 0) {
+		err = fmt.Errorf("%w: it is incomplete, or has another header", errSharedCorrupt)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", x.nameOf(number), err)
