@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"path"
+
+	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
 )
 
 // maxSharedBytes limits a file in the shared journal, because a reader of one table reads those of all.
@@ -89,7 +91,9 @@ func (s *sharedStore) putCommit(ctx context.Context, c *Commit) error {
 	if err != nil {
 		return err
 	}
+	faultpoint.At("create.commit.before") // the points that a file of its own has
 	if isStored, err := s.share(ctx, commitName, data, false); isStored || err != nil {
+		faultpoint.At("rename.commit.after")
 		return err
 	}
 	return s.fileJournal.putCommit(ctx, c)

@@ -148,6 +148,19 @@ func TestF05MasterOfManyTablesDies(t *testing.T) {
 	}
 }
 
+// The ApplicationMaster is killed around a write that its tables share.
+func TestF05MasterDiesAtASharedWrite(t *testing.T) {
+	r, points := singleCluster.rigWithPoints(t)
+	s, random := newShop(t, r), newRandom(t)
+	for _, point := range []string{"am.rename.journal.before", "am.rename.journal.after"} {
+		c := s.newCopy(t, nil)
+		points.Kill(t, point, random.IntN(12)) // users and a table that refers to them need more, one after the other
+		if result := c.wantCopied(t, r.Run(t, c.call("submit"))); !points.Hit(point) || result.AMAttempts != 2 {
+			t.Errorf("%s: hit %t, %d ApplicationMasters, want 2", point, points.Hit(point), result.AMAttempts)
+		}
+	}
+}
+
 // submitHeld submits a run whose splits cannot end, and waits until the target has rows.
 func (c *shopCopy) submitHeld(t *testing.T) (weft *rig.Running, app string) {
 	t.Helper()

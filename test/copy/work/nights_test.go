@@ -72,7 +72,7 @@ func (w *warehouse) load(t *testing.T, rows int, source, target string, flags ..
 func (w *warehouse) checkTables(t *testing.T) {
 	const (
 		few, many           = 2, 12
-		mostNameNodeCalls   = 78
+		mostNameNodeCalls   = 68
 		mostMetastoreCalls  = 11
 		rowsOfTable, nights = 200, 2
 	)
