@@ -24,8 +24,8 @@ import (
 // journal by taking its next number. The other tables then continue in their own folders; see sharedStore.
 const sharedName = "shared"
 
-// A write that no slot waits for lets others join it. It waits for lingerWrites times the duration of the last write, and at
-// most for maxLinger.
+// No slot waits for the writes of a commit, so they wait for an urgent write to take them along. They do that for lingerWrites
+// times the duration of the last write, and at most for maxLinger.
 const (
 	lingerWrites = 4
 	maxLinger    = 200 * time.Millisecond

@@ -1,6 +1,7 @@
 package checkpoint
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -61,8 +62,8 @@ func (s *sharedStore) leave(ctx context.Context) error {
 }
 
 func (s *sharedStore) write(ctx context.Context, data []byte) error {
-	mayHaveUnit := len(data) > maxBytesInName // a slot waits for that
-	isStored, err := s.share(ctx, fileName(s.number+1), data, mayHaveUnit)
+	isOfCommit := bytes.HasSuffix(data, []byte(`{"committing":true}`))
+	isStored, err := s.share(ctx, fileName(s.number+1), data, !isOfCommit)
 	if !isStored && err == nil {
 		return s.fileJournal.write(ctx, data)
 	}
@@ -107,7 +108,7 @@ func (j *Journal) share(ctx context.Context, name string, data []byte) (isStored
 	j.enter()
 	defer j.leave()
 	if store, ok := j.store.(*sharedStore); ok {
-		return store.share(ctx, name, data, false)
+		return store.share(ctx, name, data, name == planName)
 	}
 	return false, nil
 }
