@@ -133,6 +133,7 @@ const maxNameBytes = 1 << 20
 func (l *layout) start(text *textfile.Text, path string) (*file, error) {
 	f := &file{charset: text.Charset, path: path, text: text}
 	format := l.config.format()
+	continuesArchive := l.config.isDataX && text.ContinuesArchive() // it must precede each look at the text
 	if l.config.isNative() {
 		separator, err := text.Separator()
 		if err != nil {
@@ -142,7 +143,7 @@ func (l *layout) start(text *textfile.Text, path string) (*file, error) {
 			format.Delimiter = separator
 		}
 	}
-	if !l.config.isDataX || !text.ContinuesArchive() {
+	if !continuesArchive {
 		if err := l.skipCheck(text.Name).textHead(text, format); err != nil {
 			return nil, err
 		}
@@ -156,7 +157,7 @@ func (l *layout) start(text *textfile.Text, path string) (*file, error) {
 		f.width = found.Width
 	}
 	// DataX reads an archive as one text with one header. weft also skips the repetitions of that header.
-	if !l.config.Header || l.config.isDataX && text.ContinuesArchive() {
+	if !l.config.Header || continuesArchive {
 		return f, nil
 	}
 	namesCount := l.config.isNative() // otherwise the header line is only skipped
