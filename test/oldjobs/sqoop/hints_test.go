@@ -36,7 +36,7 @@ func TestCommandOfAHintLetsTheExportSucceed(t *testing.T) {
 	r.write("in/part", "1,ann\n2,beatrice\n3,cid\n")
 
 	output := r.weft(3, "FAILED", "export --table t --export-dir DIR/in -m 1")
-	command := r.offered(output, `weft (resume \S+ --\S+) N`)
-	r.program(0, "SUCCEEDED", append(command, "1")...)
+	command := r.offered(output, `weft (resume \S+ --error-limit \d+)`)
+	r.program(0, "SUCCEEDED", command...)
 	r.Expect("SELECT * FROM t ORDER BY id", "1|ann", "3|cid")
 }
