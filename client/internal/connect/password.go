@@ -32,7 +32,8 @@ const NoSchema = "_weft_login"
 func FindPassword(ctx context.Context, op *operation.Op, l *location.Location, params map[string]string, all ...*location.Location) (_ Password, isNeeded bool) {
 	p := Password{Login: l.Account(), Variable: l.PasswordVariable(), Account: AccountOf(op, l.AsSide(), location.SidesOf(all)...)}
 	value, isDefined := op.Getenv(p.Variable)
-	if p.IsSet = value != ""; isDefined || !l.MayLackPassword {
+	p.IsSet = value != ""
+	if isDefined || !l.MayLackPassword {
 		return p, p.IsSet || !isDefined
 	}
 	login := *l

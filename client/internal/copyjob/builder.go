@@ -158,7 +158,8 @@ const (
 func (b *Builder) setSettings() error {
 	slots := b.Slots
 	if slots == 0 && b.Env.Config.Site.Origin("job.channel") == "" {
-		if slots = clusterSlots; !b.Backend.IsCluster() {
+		slots = clusterSlots
+		if !b.Backend.IsCluster() {
 			slots = min(max(runtime.GOMAXPROCS(0), leastLocalSlots), mostLocalSlots)
 		}
 	}

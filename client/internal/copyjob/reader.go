@@ -26,7 +26,8 @@ func (b *Builder) setReader() error {
 			return err
 		}
 	case b.Incremental != "":
-		if s.Settings["increColumn"] = strings.TrimPrefix(b.Incremental, s.Table+"."); b.After != "" {
+		s.Settings["increColumn"] = strings.TrimPrefix(b.Incremental, s.Table+".")
+		if b.After != "" {
 			s.Settings["startLocation"] = b.After
 		}
 	}

@@ -131,7 +131,8 @@ func (d *dirtyRun) findTables(ctx context.Context, l openrun.Tables) error {
 			return err
 		}
 		err := one.findFiles(ctx)
-		if one.plan = nil; one.count > 0 {
+		one.plan = nil
+		if one.count > 0 {
 			d.tables[i] = one
 		}
 		return err

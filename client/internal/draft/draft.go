@@ -132,7 +132,8 @@ func (d *Draft) Read(text string) *jobtext.Text {
 			shown = fmt.Appendf(shown, mark, len(d.hidden))
 		}
 	}
-	if shown = append(shown, text[at:]...); len(marks) > 0 {
+	shown = append(shown, text[at:]...)
+	if len(marks) > 0 {
 		survey := d.survey(shown)
 		for i, offset := range marks {
 			d.hidden[first+i].place = placeOfUses(survey.UsesOf(offset))
@@ -186,7 +187,8 @@ func (d *Draft) reveal(t *jobtext.Text) (text []byte, found []diag.Diagnostic) {
 			restored[m[0]] = jobfile.Span{Start: start, End: len(text)}
 		}
 	}
-	if text = append(text, t.Bytes[at:]...); len(restored) > 0 {
+	text = append(text, t.Bytes[at:]...)
+	if len(restored) > 0 {
 		secrets := d.survey(text).Secrets
 		for _, offset := range slices.Sorted(maps.Keys(restored)) {
 			if span := restored[offset]; !slices.ContainsFunc(secrets, func(s jobfile.Span) bool { return s.Start <= span.Start && span.End <= s.End }) {
@@ -269,7 +271,8 @@ func (d *Draft) Variables(t *jobtext.Text) (list []Variable) {
 		if v.IsSecret && isSet {
 			d.params[secretParam+v.Name] = ""
 		}
-		if v.IsSecret = v.IsSecret || wasSecret; v.IsSecret {
+		v.IsSecret = v.IsSecret || wasSecret
+		if v.IsSecret {
 			value = ""
 		}
 		list = append(list, Variable{v.Name, value, isSet, v.IsSecret})
@@ -285,7 +288,8 @@ func (d *Draft) SetParam(name, value string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	delete(d.params, secretParam+name)
-	if d.params[name] = value; value == "" {
+	d.params[name] = value
+	if value == "" {
 		delete(d.params, name)
 	}
 }

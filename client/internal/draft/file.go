@@ -37,7 +37,8 @@ func (d *Draft) Save(folder *os.Root, file string, t *jobtext.Text) error {
 	old, isOwn := d.stored, file == d.file
 	d.mu.Unlock()
 	hasSecrets := len(d.survey(text).Secrets) > 0
-	if text = safefile.WithLinesOf(old, text); isOwn {
+	text = safefile.WithLinesOf(old, text)
+	if isOwn {
 		err = safefile.Replace(folder, file, old, text)
 	} else {
 		err = safefile.Create(folder, file, text, hasSecrets)

@@ -51,7 +51,8 @@ func (d *Draft) Side(t *jobtext.Text, side string) Side {
 		if isLogin && s.Connection != "" && t.Get(jobtext.ContentPath(side, "parameter", key)) == nil {
 			continue
 		}
-		if s.Settings = append(s.Settings, setting); isLogin && key == setting.Key {
+		s.Settings = append(s.Settings, setting)
+		if isLogin && key == setting.Key {
 			s.LoginKeys = append(s.LoginKeys, key)
 		}
 	}

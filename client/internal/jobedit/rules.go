@@ -282,7 +282,8 @@ func (e *RuleEditor) Deselect(labels []string) error {
 	found = slices.DeleteFunc(found, func(t tables.Assigned) bool { return !t.IsSelected() })
 	first := len(e.rules)
 	err = byRule(found, func(rule int, list []tables.Assigned) error {
-		if first = rule; len(e.naming(rule, list)) == 0 {
+		first = rule
+		if len(e.naming(rule, list)) == 0 {
 			return nil
 		}
 		return e.Text.Set(rulePath(rule).To("optional"), true)

@@ -153,7 +153,8 @@ func CheckBuilt(env *operation.Env, file string, text []byte, params map[string]
 				"write '${env:NAME}', file:/path or '${secret:ALIAS}' in its place", "it is a secret in clear text, which other users of this machine can see")
 		}
 	}
-	if found = slices.DeleteFunc(found, func(d diag.Diagnostic) bool { return d.Code == diag.CodeMissingVariable }); diag.Failed(found) {
+	found = slices.DeleteFunc(found, func(d diag.Diagnostic) bool { return d.Code == diag.CodeMissingVariable })
+	if diag.Failed(found) {
 		return &backend.DiagnosticsError{What: file, List: found}
 	}
 	return nil

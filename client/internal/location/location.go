@@ -136,7 +136,8 @@ func Locate(env *operation.Env, l *Location) (err error) {
 	if l.Provider, ok = find(cmp.Or(l.Plugin, owner.Name)); !ok {
 		return l.Refuse(l.Provider.Instead, "plugin %s has no %s", owner.Name, l.Side)
 	}
-	if l.Settings = maps.Clone(l.Settings); l.Settings == nil {
+	l.Settings = maps.Clone(l.Settings)
+	if l.Settings == nil {
 		l.Settings = plugins.Settings{}
 	}
 	if l.Name != "" {

@@ -201,7 +201,8 @@ func (l *Look) Head(ctx context.Context, rows int) (*Head, error) {
 	h := &Head{Columns: p.After, Rows: [][]*string{}, Remarks: append(p.Remarks, slices.Concat(notes, l.guesses)...), LoadFlags: l.loadFlags()}
 	bytes := int64(0)
 	for _, row := range p.Rows {
-		if bytes += row.Bytes(); row.Dirty != "" {
+		bytes += row.Bytes()
+		if row.Dirty != "" {
 			h.Dirty = append(h.Dirty, row.Dirty)
 		} else {
 			h.Rows = append(h.Rows, row.After)
