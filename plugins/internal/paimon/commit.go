@@ -154,12 +154,9 @@ func (w *writer) currentSettlement(ctx context.Context, v *view, plan commitPlan
 // checkBuckets refuses a partition whose old files have another number of buckets, or that a streaming job may have open. It
 // also refuses an index that weft does not know.
 func (w *writer) checkBuckets(ctx context.Context, v *view, s *settlement) error {
-	isWritten := map[string]bool{}
-	for _, e := range s.Added {
-		isWritten[string(e.Partition)] = !s.Replaces
-	}
+	isWritten := partitionsOf(s.Added)
 	for _, e := range v.live {
-		if isWritten[string(e.Partition)] && v.buckets > 0 && e.Buckets != v.buckets {
+		if !s.Replaces && isWritten[string(e.Partition)] && v.buckets > 0 && e.Buckets != v.buckets {
 			return fault.Fatal(plugins.ReasonSchema, remedy.Hint("let Paimon rescale it, or load it with %s", remedy.Replace),
 				"%s has the option bucket=%d, but its files were written for %d buckets", w.subject(), v.buckets, e.Buckets)
 		}

@@ -111,11 +111,8 @@ func (w *writer) dependsOn(s *settlement, isInPart scope) scope {
 	if s.Replaces || w.config.syncs() {
 		return isInPart
 	}
-	isWritten := map[string]bool{}
-	for _, e := range s.Added {
-		isWritten[string(e.Partition)] = w.design.hasKey()
-	}
-	return func(partition string) bool { return isWritten[partition] }
+	isWritten := partitionsOf(s.Added)
+	return func(partition string) bool { return isWritten[partition] && w.design.hasKey() }
 }
 
 func rowsOf(files []entry) (rows int64) {
