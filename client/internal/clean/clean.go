@@ -96,7 +96,7 @@ type cleaner struct {
 	now  time.Time
 	// own is nil if the runs of all jobs are cleaned.
 	own *ownRuns
-	// hold is that of the back end.
+	// hold asks the back end who executes a run. Until release is closed, the run cannot start.
 	hold func(ctx context.Context, run string) (who string, release io.Closer, err error)
 	// left knows what runs leave in their targets.
 	left leftovers

@@ -68,14 +68,14 @@ type Builder struct {
 	// hasTables says that the job has rules.
 	hasTables bool
 	rules     []jobtext.Object
-	// transforms has that of each table, and that of the job under "".
+	// transforms has the transform of each table by its name. The transform of the whole job has the key "".
 	transforms map[string]*transformText
 	JobSetting map[string]any
 	// selection has the entries of Keep and Rename that hold for all tables.
 	selection transformText
 	// increments has the reader's settings of each table that Incremental names.
 	increments map[string]jobtext.Object
-	// conditions has that of each table that TableWhere names.
+	// conditions has the SQL condition of each table that TableWhere names.
 	conditions map[string]string
 	// hasDefaultParts says that With has only what a subset needs.
 	hasDefaultParts bool

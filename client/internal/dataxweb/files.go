@@ -30,8 +30,8 @@ type state struct {
 type importedJob struct {
 	File    string `json:"file"`
 	IsDraft bool   `json:"draft,omitempty"`
-	// Digest is that of the text that an import has written; empty if none has. Shape is that of the same text without
-	// Position and stillRunsIn.
+	// Digest is the hash of the text that an import has written. It is empty before the first import. Shape is the hash
+	// of the same text without Position and stillRunsIn.
 	Digest   string `json:"digest,omitempty"`
 	Shape    string `json:"shape,omitempty"`
 	Position string `json:"position,omitempty"`

@@ -24,7 +24,7 @@ type Options struct {
 	Folder string
 	// Key is the setting datasource.aes.key of DataX-Web.
 	Key string
-	// Zone is the time zone of its machines. DatabaseZone is that of the times in its tables.
+	// Zone is the time zone of its machines. DatabaseZone is the zone of the times in its tables.
 	Zone, DatabaseZone *time.Location
 	Now                time.Time
 }
@@ -76,7 +76,7 @@ type importer struct {
 	folder    team.Folder
 	decrypter decrypter
 	state     *state
-	// passwords are those of the connections, by login.key.
+	// passwords has the password of each connection, by login.key.
 	passwords map[string]string
 	report    Report
 }

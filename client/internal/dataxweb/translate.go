@@ -23,7 +23,7 @@ type translation struct {
 	// secrets has the content of its secret files, by their paths.
 	secrets  map[string]string
 	schedule fileSchedule
-	// times are those of the job, or of the first job above it. They are empty if they cannot be translated.
+	// times say when the job starts, or the first job above it. They are empty if they cannot be translated.
 	times    string
 	position position
 	// lacksEnd says that an increment by time uses its start, but not its end.

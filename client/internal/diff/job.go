@@ -171,7 +171,7 @@ func (p *tablePair) followJob(contents plugins.Contents, steps transform.Steps, 
 	return nil
 }
 
-// noSettings are those of a reader that a writer has set up.
+// noSettings is the empty configuration of a reader that a writer has set up.
 type noSettings struct{}
 
 // Validate implements plugins.Config.

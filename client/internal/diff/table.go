@@ -26,7 +26,7 @@ type tablePair struct {
 	hasFamilies bool
 	// askedKey must be on both sides. jobKey is preferred if it is.
 	askedKey, jobKey []string
-	// settings are those of the sync that writes the target.
+	// settings belong to the sync that writes the target.
 	settings rowsync.Settings
 	// rereads is false for files, whose single rows do not change.
 	rereads bool

@@ -27,7 +27,7 @@ import (
 // dirtyRowID has the values of idColumns.
 type dirtyRowID [4]string
 
-// idColumns are those of causeColumns that a repair leaves alone. The cause may quote the value.
+// idColumns identify a dirty row, so a repair must leave them alone. The cause is not among them, because it may quote the value.
 var idColumns = causeColumns[:len(dirtyRowID{})]
 
 func idOfDirtyRow(r dirty.Row) dirtyRowID {

@@ -37,7 +37,7 @@ func Ordered(settings map[string]any, keys []string) Object {
 // lineWidth is the length up to which an object or a list stays on one line.
 const lineWidth = 72
 
-// Format returns a value as JSON for people. indent is that of its first line.
+// Format returns a value as JSON for people. indent is the indentation of its first line.
 func Format(value any, indent string) string {
 	var parts []string
 	brackets, width := "[]", lineWidth

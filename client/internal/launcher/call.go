@@ -39,7 +39,7 @@ const (
 // temporaryFile matches the job files of DolphinScheduler and DataX-Web, which have a new name in each try.
 var temporaryFile = lazyregexp.New(`^(\d+(_\d+)+_job\.json|jobTmp-.*\.conf)$`)
 
-// numberedFile matches the job files of DolphinScheduler after 3.2.2. Their number is that of one try.
+// numberedFile matches the job files of DolphinScheduler after 3.2.2. Each try has another number.
 var numberedFile = lazyregexp.New(`^\d+_job\.json$`)
 
 // tryVariable has a new number in each try of DolphinScheduler.

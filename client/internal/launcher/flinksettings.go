@@ -36,7 +36,7 @@ var variableOfSetting = map[string]string{
 	"kubernetes.config.file":    "KUBECONFIG",
 }
 
-// settings returns those of flink-conf.yaml, of -confProp and of the options. The later ones count.
+// settings merges Flink's settings from flink-conf.yaml, from -confProp and from the options. The later ones count.
 func (o FlinkX) settings(flinkHome string) (map[string]string, error) {
 	folder := cmp.Or(o["flinkconf"], o["flinkConfDir"])
 	if folder == "" && flinkHome != "" {

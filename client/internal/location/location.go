@@ -22,7 +22,7 @@ import (
 type Location struct {
 	// Side is "reader" or "writer".
 	Side string
-	// Name is that of the connection; empty for a URL or a path.
+	// Name is the name of the connection. It is empty for a URL or a path.
 	Name       string
 	Connection siteconf.Connection
 	URLs       *plugins.URLs

@@ -18,7 +18,7 @@ type Tables struct {
 	List    []job.Table
 	Pattern string // empty if nothing was selected
 	IsPlain bool
-	// Doubts are those of checkpoint.TableList. Only a plan has them.
+	// Doubts has a warning for each table that may show a hidden column. Only a plan has them.
 	Doubts map[string]plugins.Finding
 }
 

@@ -22,13 +22,13 @@ type Request struct {
 	Root   checkpoint.Root
 	Run    string
 	Folder checkpoint.Folder
-	// Spec is the job of the caller, with its secrets in clear. Changes are those of a resume.
+	// Spec is the job of the caller, with its secrets in clear. Changes are what a resume changes in it.
 	Spec    *job.Spec
 	Changes job.Changes
-	// Result is that of the last try; nil if it has none.
+	// Result says how the last try has ended. It is nil if that try has recorded no end.
 	Result *job.Result
 
-	// Again, AcceptChanged and NoCheck are those of client.StartOptions.
+	// Again, AcceptChanged and NoCheck mean the same as in client.StartOptions.
 	Again                  string
 	AcceptChanged, NoCheck bool
 	IsResume               bool

@@ -67,7 +67,7 @@ type retirement struct {
 	op     *operation.Op
 	o      Options
 	places []operation.Place
-	// runs are those of the job, and others those of all other jobs. Both begin with the newest.
+	// runs belong to the job, and others to all other jobs. Both begin with the newest.
 	runs, others []operation.StoredRun
 	report       Report
 }

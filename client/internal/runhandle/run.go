@@ -109,7 +109,7 @@ func (r *Run) complete(stored *job.Result, err error) (*job.Result, error) {
 	return &result, nil
 }
 
-// WithFolder calls do with the run's folder and the job in it. For a repeated run these are those of its last round.
+// WithFolder calls do with the run's folder and the job in it. For a repeated run it takes the last round.
 func (r *Run) WithFolder(ctx context.Context, do func(*openrun.Run) error) (err error) {
 	op := r.Begin()
 	defer op.End(&err)

@@ -25,10 +25,10 @@ type Command struct {
 	// WorkDir is the folder in which a job was saved. Its relative folders on a local disk begin there.
 	WorkDir string `json:"workDir,omitempty"`
 
-	// Action is create, exec, show, delete or list in sqoop job. Name is that of the saved job.
+	// Action is create, exec, show, delete or list in sqoop job. Name names the saved job.
 	Action string `json:"-"`
 	Name   string `json:"-"`
-	// Password is that of --password, or of the URL.
+	// Password comes from --password, or from the URL.
 	Password string `json:"-"`
 }
 

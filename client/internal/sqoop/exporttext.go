@@ -107,7 +107,7 @@ func (t *translation) formOf(option func(string) string) (form textForm, err err
 // noCharacter matches the character with the code 0, which means none in Sqoop.
 var noCharacter = lazyregexp.New(`^\\0x?0*$`)
 
-// settings returns those of the reader that find the fields of a line.
+// settings returns the settings with which the reader finds the fields of a line.
 func (f textForm) settings() Settings {
 	settings := Settings{}
 	if f.escape != "" {

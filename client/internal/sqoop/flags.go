@@ -75,7 +75,7 @@ func (t *translation) keepDigitsOfFolder(ctx context.Context, folder string, col
 	return nil
 }
 
-// hasDigits reports whether the first value of a flag in these files is a number. place is that of its field.
+// hasDigits reports whether the first value of a flag in these files is a number. place is the position of its field.
 func (t *translation) hasDigits(ctx context.Context, paths []string, c column, place int) (hasDigits bool, err error) {
 	if t.fileType() != "" && len(paths) > 0 {
 		stored, err := t.site.Columns(ctx, Side{"hdfs", Settings{"path": paths[:1], "fileType": t.fileType(), "column": []string{"*"}}})

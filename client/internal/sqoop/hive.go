@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// hiveName returns the database and the name of the table in Hive. table is that of the source.
+// hiveName returns the database and the name of the table in Hive. table is the name in the source.
 func (t *translation) hiveName(table string) (database, name string) {
 	database, name = t.Options["hive-database"], cmp.Or(t.Options["hive-table"], table)
 	if t.has("hcatalog-table") {

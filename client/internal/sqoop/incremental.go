@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// timeLayout is that of --last-value and of startLocation.
+// timeLayout is the form of a time in --last-value and in startLocation.
 const timeLayout = "2006-01-02 15:04:05.999999"
 
 // increment translates --incremental. all has the check column, and written the columns of the target.

@@ -17,7 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Settings are those of a reader, a writer or a job. Their strings are plain text, without variables.
+// Settings configure a reader, a writer or a job. Their strings are plain text, without variables.
 type Settings = map[string]any
 
 // Reference is a setting that refers to a secret.
@@ -78,7 +78,7 @@ var ErrNoScan = errors.New("only a run can read the source")
 type Request struct {
 	// Position is the name of the position of an incremental import that is not saved.
 	Position string
-	// Zone is the time zone that the user has set, if any. MachineZone is that of this machine, which Java would use.
+	// Zone is the time zone that the user has set, if any. MachineZone is the zone of this machine, which Java would use.
 	Zone, MachineZone string
 	// UTCSession says that the SQL of the command is written for a session of MySQL in UTC.
 	UTCSession bool
@@ -113,7 +113,7 @@ type Job struct {
 	// MergeKeys is set if the job replaces a folder into which Sqoop would merge. It reads the keys of the source, and those
 	// of the folder.
 	MergeKeys *[2]Load
-	// CheckColumn is that of an incremental import. IncludesLast says that Sqoop reads the rows at --last-value, too.
+	// CheckColumn tells an incremental import which rows are new. IncludesLast says that Sqoop reads the rows at --last-value, too.
 	CheckColumn  *plugins.Column
 	IncludesLast bool
 	Warnings     []job.Warning
@@ -128,7 +128,7 @@ type Load struct {
 	Reader, Writer Side
 	// Expressions replace columns, by their names.
 	Expressions Settings
-	// Where, Rename and Drop are those of the transform.
+	// Where, Rename and Drop become the transform of the job.
 	Where  string
 	Rename Settings
 	Drop   []string
@@ -145,9 +145,9 @@ type translation struct {
 	system system
 	// server has the address and the login of the database.
 	server Side
-	// zone is that of the job. serverZone is that of MySQL, once it is known.
+	// zone is the time zone of the job. serverZone is the time zone of MySQL, once it is known.
 	zone, serverZone string
-	// serverOffsets are those of serverZone in the seasons.
+	// serverOffsets are the offsets from UTC that serverZone has in the seasons.
 	serverOffsets []int
 	// isImported says that imports of weft or Sqoop have written all files of an export.
 	isImported bool

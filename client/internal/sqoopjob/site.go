@@ -36,7 +36,7 @@ type sqoopSite struct {
 	built *Job
 	// workDir is the folder in which the job was saved; empty for another command.
 	workDir string
-	// side is that of the database: reader or writer.
+	// side says whether the database is the job's reader or its writer.
 	side      string
 	metastore *metastore.Client
 }
@@ -64,7 +64,7 @@ func (s *sqoopSite) outline(load sqoop.Load, setting sqoop.Settings, rules ...jo
 	return outline.Load(env, builtjob.SqoopFile, jobload.Options{Text: jobtext.File("sqoop", setting, content), Secrets: s.built.Secrets})
 }
 
-// loginSettings returns those of the user's settings that say how a server is reached.
+// loginSettings keeps only the user's settings that say how a server is reached.
 func loginSettings(pairs []string) []string {
 	return slices.DeleteFunc(slices.Clone(pairs), func(pair string) bool {
 		key, _, _ := strings.Cut(pair, "=")

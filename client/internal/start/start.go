@@ -128,7 +128,7 @@ func startAdmitted(ctx context.Context, env *operation.Env, j *jobload.Job, o Op
 	return run, err
 }
 
-// logicalDateLayouts are those of Airflow, Oozie and the command date. A time without a zone is in UTC.
+// logicalDateLayouts are the forms in which Airflow, Oozie and the command date write a time. A time without a zone is in UTC.
 var logicalDateLayouts = []string{time.DateOnly, time.RFC3339, "2006-01-02T15:04Z07:00", "2006-01-02T15:04Z0700", "2006-01-02T15:04:05",
 	"2006-01-02T15:04", "20060102"}
 

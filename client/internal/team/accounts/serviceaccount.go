@@ -69,7 +69,7 @@ func (s *serviceAccount) mayTry() bool {
 	return s.refusals == 0 || s.refusals <= len(servicePauses) && s.now().Sub(s.refused) >= servicePauses[s.refusals-1]
 }
 
-// isServiceAccount reports whether an entry is that of bindDN.
+// isServiceAccount reports whether a name in the directory means the account bindDN.
 func (d *Directory) isServiceAccount(dn string) bool {
 	user, userErr := ldap.ParseDN(dn)
 	service, serviceErr := ldap.ParseDN(d.BindDN)
