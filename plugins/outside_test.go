@@ -15,6 +15,10 @@ func TestOutsideProgramCompiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	sums, err := os.ReadFile(filepath.Join(root, "go.sum"))
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, module := range []string{"github.com/weft-hadoop/weft", "weft"} {
 		t.Run(module, func(t *testing.T) {
 			folder := t.TempDir()
@@ -25,6 +29,7 @@ func TestOutsideProgramCompiles(t *testing.T) {
 				}
 			}
 			write("go.mod", "module example.com/outside\n\ngo 1.26.0\n\nrequire MODULE v0.0.0\n\nreplace MODULE => ROOT\n")
+			write("go.sum", string(sums)) // without it, the go command asks the checksum database on the internet
 			write("main.go", `package main
 
 import "MODULE/plugins"
