@@ -134,7 +134,7 @@ func (w *writer) mapColumn(found *fault.Findings, key string, spec Column, from 
 	case converter.Lossy() != "" && (to.Kind != plugins.KindTimestamp || !isDated(from.Kind) || to.Scale < 6 || w.setup.Zone.String() != "UTC"):
 		found.WarnOfLosses(key, spec.Name, converter)
 		if isDated(from.Kind) && isDated(to.Kind) && formats[0].pattern != nil && strings.HasPrefix(f.format, "yyyy") {
-			(*found)[len(*found)-1] = (*found)[len(*found)-1].WithAdvice(cutHint(from, f))
+			(*found)[len(*found)-1] = (*found)[len(*found)-1].WithAdvice(w.offerCut(from, spec.Name, f))
 		}
 	case to.Kind == plugins.KindJSON && spec.role() == "" && !isCopiedText(from):
 		found.Report(plugins.Note, key, "column %q: the JSON value null becomes NULL, and line ends between values become spaces", spec.Name)
@@ -148,11 +148,16 @@ func (w *writer) mapColumn(found *fault.Findings, key string, spec Column, from 
 	return to
 }
 
-// cutHint says how to cut the parts of a time that the pattern of a field lacks.
-func cutHint(from plugins.Column, f field) plugins.Advice {
+// offerCut says how to cut the parts of a time that the pattern of a field lacks. A run that fails for such a time shows the
+// hint, too.
+func (w *writer) offerCut(from plugins.Column, name string, f field) plugins.Advice {
 	pattern, _, _ := strings.Cut(f.format, "||")
 	expression := fmt.Sprintf("%s=date_format(%[1]s, '%s')", from.Name, strings.ReplaceAll(pattern, "'", "''"))
-	return remedy.Hint("%s cuts what the format of the field lacks", remedy.Column.To(expression))
+	hint := remedy.Hint("%s cuts what the format of the field lacks", remedy.Column.To(expression))
+	t := plugins.ChosenType{SourceColumn: from.Name, Column: name}
+	t.Hint, t.Advice = hint.Fields()
+	w.changes.ChosenTypes = append(w.changes.ChosenTypes, t)
+	return hint
 }
 
 // targetColumn returns the form in which values are sent to a field. The server would cut
