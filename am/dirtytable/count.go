@@ -14,12 +14,12 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// maxCounted limits the rows that Causes reads for its message.
-const maxCounted = 100_000
+// Limits of Causes: the rows that it reads, and the causes that it names.
+const maxCounted, maxNamed = 100_000, 5
 
 // Causes returns the five most frequent causes of the units' dirty rows, by code and column:
 // "too_long in column name (12 rows), null in column id (1 row)".
-// It opens no more files in dir after 100,000 rows.
+// It also says how many rows have other causes. It opens no more files in dir after 100,000 rows.
 func Causes(ctx context.Context, from fsys.Reader, dir string, units []plugins.Manifest) (string, error) {
 	counts := make(map[string]int)
 	left := maxCounted
@@ -44,8 +44,16 @@ func Causes(ctx context.Context, from fsys.Reader, dir string, units []plugins.M
 		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
 	})
 	var parts []string
-	for _, cause := range causes[:min(len(causes), 5)] {
-		parts = append(parts, cause+" ("+phrase.Plural(counts[cause], "row")+")")
+	otherRows := 0
+	for i, cause := range causes {
+		if i < maxNamed {
+			parts = append(parts, cause+" ("+phrase.Plural(counts[cause], "row")+")")
+		} else {
+			otherRows += counts[cause]
+		}
+	}
+	if otherRows > 0 {
+		parts = append(parts, phrase.Plural(len(causes)-maxNamed, "other cause")+" ("+phrase.Plural(otherRows, "row")+")")
 	}
 	return strings.Join(parts, ", "), nil
 }
