@@ -42,10 +42,15 @@ func TestEveryTypeByEveryPath(t *testing.T) {
 }
 
 // sameLiteral compares two texts as values of a type without its limits. A plain number
-// counts the last field of an interval; money compares as numeric.
+// counts the last field of an interval, and a datetime is the interval since 1970; money compares as numeric.
 const sameLiteral = `CREATE FUNCTION same_literal(typ text, value text, stored text) RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE plain text := regexp_replace(typ, '\([0-9,]+\)| day| hour to minute', ''); equal boolean;
+	datetime text[] := regexp_match(value, '^([-+]?[0-9]{4,})(-[0-9]{2}-[0-9]{2} .*)$'); year int := datetime[1];
 BEGIN
+	IF typ LIKE 'interval%' AND datetime IS NOT NULL THEN
+		value := CASE WHEN year > 0 THEN to_char(year, 'FM990000') || datetime[2] ELSE to_char(1 - year, 'FM0000') || datetime[2] || ' BC' END;
+		RETURN value::timestamp - '1970-01-01'::timestamp = stored::interval;
+	END IF;
 	IF typ = 'money' AND value ~ '^[-+0-9.]+$' THEN RETURN value::numeric = stored::money::numeric; END IF;
 	IF value ~ '^ *[-+]?[0-9]+ *$' AND typ LIKE 'interval%' THEN plain := typ; END IF;
 	EXECUTE format('SELECT %L::%s::text = %L', value, replace(replace(plain, 'char[]', 'text[]'), 'varchar', 'text'), stored) INTO equal;
