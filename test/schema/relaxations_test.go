@@ -274,9 +274,10 @@ func TestRelaxationSurvivesKills(t *testing.T) {
 				}
 				break
 			}
+			t.Logf("%s, killed at step %d", name, step)
 			if step%2 == 1 {
 				if out, err := resume(); err != nil {
-					t.Fatalf("%s, step %d: %v:\n%s", name, step, err, out)
+					t.Fatalf("%v:\n%s", err, out)
 				}
 			}
 			source.SyncSays(target, 0, "SUCCEEDED")

@@ -105,13 +105,20 @@ func (m *Made) Describes(d Dialect, have *Table) bool {
 	for name, made := range m.Types {
 		c := have.Column(name)
 		switch {
-		case c != nil && (made == unknown || SameType(c.Type, made) || Covers(d.Parse(c.Type), d.Parse(made))):
+		case c != nil && (made == unknown || m.awaitsType(name) || SameType(c.Type, made) || Covers(d.Parse(c.Type), d.Parse(made))):
 			balance++
 		case made != unknown && (m.Design == nil || m.Design.Column(name) != nil):
 			balance--
 		}
 	}
 	return balance > 0
+}
+
+// awaitsType reports whether a run has stored a wider type for a column, and may have died before it has altered the column.
+func (m *Made) awaitsType(column string) bool {
+	return slices.ContainsFunc(m.Relaxations(), func(c Relaxation) bool {
+		return c.Pending != nil && (c.Kind == OfLength || c.Kind == OfEmptyMember) && strings.EqualFold(c.Name, column)
+	})
 }
 
 // withDesign completes what weft 0.4.0 has stored. The table counts as up to date in all that its catalog cannot refute.
