@@ -69,6 +69,9 @@ func (p *planner) growOwnersType(have, want Column) Column {
 // growingType matches the types of texts and bytes that have only a length. Others also pad, check or compare their values.
 var growingType = lazyregexp.New(`var|^(tiny|medium|long|n)?(text|blob|clob)$|^(string|raw)$`)
 
+// plainInteger matches the integers that differ only in their size, unlike year and bit. Iceberg calls its bigint long.
+var plainInteger = lazyregexp.New(`int|^long$`)
+
 // wrappers matches what ClickHouse puts around a type without changing its kind.
 var wrappers = lazyregexp.New(`(?i)(Nullable|LowCardinality)\(`)
 
@@ -79,7 +82,7 @@ func (p *planner) isSameKind(typ, wider string) bool {
 	isFloat := func(c plugins.Column) bool { return c.Kind == plugins.KindFloat32 || c.Kind == plugins.KindFloat64 }
 	switch {
 	case isInteger(old) && isInteger(next):
-		return oldName == nextName || strings.Contains(oldName, "int") && strings.Contains(nextName, "int") // no year, and no bit
+		return oldName == nextName || plainInteger().MatchString(oldName) && plainInteger().MatchString(nextName)
 	case isFloat(old) && isFloat(next), oldName == nextName:
 		return true
 	case old.Kind != next.Kind:

@@ -14,6 +14,7 @@ func TestKindsOfTypes(t *testing.T) {
 		isSame          bool
 	}{
 		{"smallint", "bigint", integer, integer, true},
+		{"int", "long", integer, integer, true},
 		{"Nullable(UInt8)", "Nullable(Int32)", plugins.KindUint64, integer, true},
 		{"real", "double precision", plugins.KindFloat32, plugins.KindFloat64, true},
 		{"numeric(5,2)", "decimal(9,2)", decimal, decimal, true},
