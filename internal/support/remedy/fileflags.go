@@ -10,8 +10,8 @@ type FileFlag struct {
 
 // FileFlags are shared by weft copy, sync, diff, head and describe.
 var FileFlags = []FileFlag{
-	{Name: "delimiter", Key: "fieldDelimiter", Usage: "the `TEXT` between the fields of CSV, such as ';', '\\t' or whitespace; that of the target if the source is no text file"},
-	{Name: "encoding", Key: "encoding", Usage: "the `CHARSET` of text files, such as GB18030 or Windows-1252; that of the target if the source is no text file"},
+	{Name: "delimiter", Key: "fieldDelimiter", Usage: "the `TEXT` between the fields of CSV, such as ';', '\\t' or whitespace; for the target, unless the source is a text file"},
+	{Name: "encoding", Key: "encoding", Usage: "the `CHARSET` of text files, such as GB18030 or Windows-1252; for the target, unless the source is a text file"},
 	{Name: "header", Key: "header", Value: "true", Usage: "the first row has the names of the columns (default: weft finds out)"},
 	{Name: "no-header", Key: "header", Value: "false", Usage: "the first row is data"},
 	{Name: "skip-rows", Key: "skipLines", Usage: "skip `N` title lines above the header of each file"},
