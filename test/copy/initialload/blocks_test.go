@@ -15,7 +15,12 @@ var firstRows = fmt.Sprintf("%[1]d|%[1]d|0", rows)
 
 const changesOfRows = "SELECT count(*), count(DISTINCT id), sum(n - id) FROM t"
 
-const endOpenTransactions = "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE datname = current_database() AND state = 'idle in transaction'"
+const (
+	openTransactions    = "pg_stat_activity WHERE datname = current_database() AND state = 'idle in transaction'"
+	endOpenTransactions = "SELECT pg_terminate_backend(pid, 60000) FROM " + openTransactions
+	// The oldest transaction holds the snapshot, and the later ones have joined it.
+	endLaterTransactions = endOpenTransactions + " AND xact_start > (SELECT min(xact_start) FROM " + openTransactions + ")"
+)
 
 const replaceColumn = "ALTER TABLE t ADD newer int; UPDATE t SET newer = n; ALTER TABLE t DROP n; ALTER TABLE t RENAME newer TO n"
 
@@ -71,7 +76,7 @@ func TestTableIsLoadedAgainWithoutItsSnapshot(t *testing.T) {
 func TestRangeOfBlocksIsRepeatedInItsSnapshot(t *testing.T) {
 	l := newLoad(dbrig.NewPostgres(t))
 	reads := before(l.toSource, readsBlocks, func() {
-		l.source.Exec("UPDATE t SET n = n + 1", endOpenTransactions+" AND query NOT LIKE '%pg_export_snapshot%'")
+		l.source.Exec("UPDATE t SET n = n + 1", endLaterTransactions)
 	})
 	ran := l.Start(l.copyArgs("-o", "json")...).Wait(t)
 	ran.Want(t, 0)
