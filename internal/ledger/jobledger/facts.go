@@ -40,7 +40,12 @@ func (t *Target) hasLostCommit(ctx context.Context, r ledger.Request, stored *le
 	if !r.HasCommit || stored == nil || stored.State != ledger.Committing {
 		return false, nil
 	}
-	asIfEnded := *stored
+	return t.isCommitRolledBack(ctx, stored)
+}
+
+// isCommitRolledBack reports whether a rollback of the target has undone the rows of a commit that has not ended.
+func (t *Target) isCommitRolledBack(ctx context.Context, l *ledger.Load) (bool, error) {
+	asIfEnded := *l
 	asIfEnded.State, asIfEnded.Counters = ledger.Committed, plugins.Counters{} // without counts, rows that never came are no loss
 	lost, err := t.RolledBack(ctx, []ledger.Load{asIfEnded})
 	return len(lost) > 0, err
@@ -214,6 +219,9 @@ func (t *Target) hasAcceptedRows(ctx context.Context, l *ledger.Load) bool {
 // the writer then judges by them. For files it is false without the folder of that run, which has their names.
 func (t *Target) hasAddedAllRows(ctx context.Context, l *ledger.Load) (hasRows bool, _ error) {
 	if isEmpty, err := t.IsEmpty(ctx); isEmpty || err != nil || !t.hasAcceptedRows(ctx, l) {
+		return false, err
+	}
+	if isRolledBack, err := t.isCommitRolledBack(ctx, l); isRolledBack || err != nil {
 		return false, err
 	}
 	var ops []plugins.Op
