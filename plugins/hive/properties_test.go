@@ -60,7 +60,7 @@ func (w *world) tryProperties(table string, more map[string]string, key string, 
 	} else if outcome, details := w.judge(table, ReaderConfig{InvalidAsNull: true}); outcome != equal {
 		w.t.Errorf("%s with %v: %s: %s", table, more, outcome, details)
 	}
-	writing := writer{warehouse: warehouse{Address: &Address{}}}
+	writing := writer{warehouse: warehouse{Address: &Address{}}, config: &WriterConfig{}}
 	if _, err := writing.writableFormat(t); table != "t_avro" && ((err != nil) != refusesWriting || err != nil && !names(err.Error())) {
 		w.t.Errorf("writing %s with %v: %v", table, more, err)
 	}
