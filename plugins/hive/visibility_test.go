@@ -244,7 +244,7 @@ func (w *world) refusedUntilNoteIsGone(to rig.Side) {
 	got := w.try(w.lines(idAndP, "9|a"), to)
 	got.Want(w.t, 1, "weft resume stepped")
 	_, note, _ := strings.Cut(got.Stderr, "and then file://")
-	must(w.t, os.Remove(strings.Fields(note)[0]))
+	must(w.t, os.Remove(strings.TrimSuffix(strings.Fields(note)[0], "."))) // the sentence may end there
 }
 
 // Another run loads the table while a commit waits for its successor. No row is lost or doubled.
