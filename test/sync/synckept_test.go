@@ -172,7 +172,8 @@ func TestKeptPlanEndsWithEachChange(t *testing.T) {
 		for _, table := range slices.DeleteFunc(tables, func(table string) bool { return table == "s_dropped" }) {
 			n.source.Equals(n.kept, "SELECT * FROM "+table+" ORDER BY id")
 		}
-		n.kept.Expect("SELECT run, split, manifest FROM _weft_checkpoint WHERE split <> -2") // that split has the ledgers
+		n.kept.Expect("SELECT run, split, manifest FROM _weft_checkpoint WHERE split <> -2")      // that split has the ledgers
+		n.kept.Expect("SELECT count(*) FROM _weft_checkpoint WHERE split = -2", n.pick("1", "0")) // a sync leaves no ledger for each table
 		n.kept.Exec("INSERT INTO s_counter (n) VALUES (0)", "INSERT INTO t_counter (n) VALUES (0)")
 		n.kept.Expect("SELECT id FROM s_counter WHERE n = 0", "90")
 		n.kept.Expect("SELECT id FROM t_counter WHERE n = 0", n.pick("50", "4"))
