@@ -555,6 +555,9 @@ func (s *Statistics) readPart(kind protowire.Number, p []byte) error {
 		return nil
 	})
 	s.HasRange = low && high
+	if math.IsNaN(s.MinFloat) || math.IsNaN(s.MaxFloat) { // a caller can compare no value with such a limit
+		s.MinFloat, s.MaxFloat = math.Inf(-1), math.Inf(1)
+	}
 	return err
 }
 

@@ -55,7 +55,7 @@ type collector struct {
 	minHead, maxHead   uint64
 	minFloat, maxFloat float64
 	sumFloat           float64
-	notNumber          bool // there was a NaN, which no range can contain
+	notNumber          bool // there was a NaN, which minFloat and maxFloat leave out
 }
 
 func (c *collector) reset() {
@@ -301,8 +301,10 @@ func (c *collector) append(to []byte) []byte {
 func (c *collector) appendFloats(part []byte) []byte {
 	if c.some || c.notNumber {
 		low, high := c.minFloat, c.maxFloat
-		if c.notNumber { // readers see the NaN in the sum; orc-core fails if there is no range
-			low, high = math.Inf(-1), math.Inf(1)
+		// New readers see a NaN in the sum, and then skip no rows. Hive 2 compares with the range, and sorts NaN after infinity.
+		// The range cannot be left out, because orc-core fails without it.
+		if c.notNumber {
+			low, high = math.Inf(-1), math.NaN()
 		}
 		if low == 0 {
 			low = math.Copysign(0, -1) // Java sorts -0 before 0

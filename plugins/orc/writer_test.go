@@ -1,7 +1,9 @@
 package orc
 
 import (
+	"bytes"
 	"io"
+	"math"
 	"slices"
 	"testing"
 	"time"
@@ -19,6 +21,22 @@ func TestManyColumnsDoNotMakeTinyStripes(t *testing.T) {
 	}
 	if err != nil || len(w.stripes) > batches/5 {
 		t.Errorf("%d stripes for %d batches, %v", len(w.stripes), batches, err)
+	}
+}
+
+// Hive 2 sorts NaN after infinity, and skips the rows of a range that ends before it. test/copy/formats asks Hive itself.
+func TestStoredRangeEndsWithNaN(t *testing.T) {
+	values := Vector{Len: 3, Floats: []float64{1, math.NaN(), 2}}
+	var c collector
+	c.floats(values.Floats)
+	want := appendDouble(appendDouble(nil, fieldMin, math.Inf(-1)), fieldMax, math.NaN())
+	if got := c.appendFloats(nil); !bytes.HasPrefix(got, want) {
+		t.Errorf("the statistics are %x, want the range %x", got, want)
+	}
+
+	read, err := open(t, encode(t, newRandom(t), oneColumn(Type{Kind: Double}), []Vector{values}, WriterOptions{})).Statistics()
+	if err != nil || !read[0].HasRange || !math.IsInf(read[0].MinFloat, -1) || !math.IsInf(read[0].MaxFloat, 1) {
+		t.Errorf("the reader returns %+v and %v, want a range with all numbers", read, err)
 	}
 }
 
