@@ -139,14 +139,15 @@ var int64Times = settings{"parquet": settings{"timestamps": "int64"}}
 // hiveDefaults are the files that weft writes if a job names only the format. docs/reference/file-types.md lists the faults of old
 // releases for which types are left out.
 func hiveDefaults(version cluster.HiveVersion) []exchange {
-	types, inner, searched := primitives, primitives, primitives
+	types, inner := primitives, primitives
+	searched := limits{types: primitives} // the values that the release can look up in Parquet
 	switch {
 	case version == cluster.Hive1:
 		decimals := []string{"decimal(9,2)", "decimal(18,4)"}
 		types, inner = append(primitivesBut("decimal"), decimals...), append(primitivesBut("decimal", "timestamp"), decimals...)
-		searched = primitivesBut("decimal", "tinyint", "smallint", "char(12)", "varchar(20)")
+		searched = limits{types: primitivesBut("decimal", "tinyint", "smallint", "char(12)"), without: " \t\r\n", noNaN: true}
 	case version < cluster.Hive4:
-		searched = primitivesBut("char(12)")
+		searched = limits{types: primitivesBut("char(12)"), noNaN: version < cluster.Hive3}
 	}
 	const gregorian = 1583
 	values := func(format, name string, l limits) exchange {
@@ -154,17 +155,19 @@ func hiveDefaults(version cluster.HiveVersion) []exchange {
 		return exchange{format: format, name: name, limits: l, writer: settings{}, oneWay: true}
 	}
 	filter := func(format, name string, l limits) exchange {
-		l.rows, l.flat, l.firstYear, l.firstDateYear = 4, true, 1970, 1970
+		l.rows, l.flat, l.oftenNaN, l.firstYear, l.firstDateYear = 4, true, true, 1970, 1970
 		return exchange{format: format, name: name, limits: l, lookUp: "filter", peer: settings{"orc.bloom.filter.columns": "*"}}
 	}
+	someNull, noNull := searched, searched
+	someNull.someNull, noNull.noNull = true, true
 	return []exchange{
-		values("orc", "default", limits{types: types, noOldMicros: version == "2.3.9"}),
+		values("orc", "default", limits{types: types, noOldMicros: version > cluster.Hive1 && version < cluster.Hive3}),
 		values("parquet", "default", limits{types: types, flat: true}),
 		values("parquet", "default-nested", limits{types: inner, noEmpty: true}),
 		values("text", "default", limits{types: types, flat: true, without: plainText.without}),
 		filter("orc", "filter", limits{types: types, someNull: true}),
-		filter("parquet", "filter", limits{types: searched, someNull: true}),
-		filter("parquet", "filter-no-null", limits{types: searched, noNull: true}),
+		filter("parquet", "filter", someNull),
+		filter("parquet", "filter-no-null", noNull),
 	}
 }
 

@@ -41,6 +41,8 @@ type limits struct {
 	flat, noNull, noNaN, millis, stringKeys, stringID bool
 	// noOldMicros leaves out the times before 1970 that lie less than a millisecond after a whole second.
 	noOldMicros bool
+	// oftenNaN makes every second float NaN, so that a table of few rows has one.
+	oftenNaN bool
 	// someNull makes every column have NULL and other values.
 	someNull bool
 	// noInnerStruct leaves out structs in other nested types.
@@ -204,6 +206,9 @@ func (g generator) leaf(typeName string) string {
 		x := int64(g.Uint64())
 		return fmt.Sprint(pick(g, x, x>>g.IntN(bits), x>>g.IntN(bits), pick[int64](g, math.MinInt64, math.MaxInt64)) >> (64 - bits))
 	case "float", "double":
+		if !g.noNaN && g.oftenNaN && g.IntN(2) == 0 {
+			return "NaN"
+		}
 		if !g.noNaN && g.IntN(20) == 0 {
 			return pick(g, "NaN", "Infinity", "-Infinity")
 		}
