@@ -35,10 +35,12 @@ func TestManyTablesWithAMetastoreOnMariaDB(t *testing.T) {
 	}
 	night("1")
 
-	// After 10 new partitions the next 5 tries meet the error of a deadlock. A sequence is not rolled back with it.
-	exec("CREATE SEQUENCE " + h.Schema + ".tries")
+	// The first 5 tries of each new partition meet the error of a deadlock. A table in memory is not rolled back with it.
+	tries := h.Schema + ".tries"
+	exec("CREATE TABLE " + tries + " (id bigint, name varbinary(100)) ENGINE = MEMORY")
 	exec("CREATE TRIGGER " + h.Schema + ".deadlock BEFORE INSERT ON " + h.Schema + ".PARTITIONS FOR EACH ROW " +
-		"IF NEXTVAL(" + h.Schema + ".tries) % 15 >= 10 THEN SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO = 1213, " +
+		"IF (SELECT count(*) FROM " + tries + " WHERE id = NEW.TBL_ID AND name = NEW.PART_NAME) < 5 THEN " +
+		"INSERT INTO " + tries + " VALUES (NEW.TBL_ID, NEW.PART_NAME); SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO = 1213, " +
 		"MESSAGE_TEXT = 'Deadlock found when trying to get lock; try restarting transaction'; END IF")
 	night("2")
 
@@ -49,7 +51,6 @@ func TestManyTablesWithAMetastoreOnMariaDB(t *testing.T) {
 	}
 
 	// No step of a run repeats this call.
-	exec("SELECT SETVAL(" + h.Schema + ".tries, 1509)")
 	table := w.table("t0")
 	must(t, w.client.AddPartitions(t.Context(), table, metastore.PartitionAt(table.Storage.Location+"/dt=3", "3")))
 	if log, err := h.Logs(); err != nil || !strings.Contains(log, "Deadlock found") {
