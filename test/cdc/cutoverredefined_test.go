@@ -50,7 +50,7 @@ func createRedefinedTables(source *dbrig.Database) {
 }
 
 // tablePartsOf returns the columns, indexes, constraints and comments of all tables but those of weft.
-func tablePartsOf(d *dbrig.Database) (rows []string) {
+func tablePartsOf(d *dbrig.Database) (parts []string, _ error) {
 	queries := map[string][]string{"postgresql": {
 		"SELECT concat_ws(' ', table_name, column_name, data_type, is_nullable, column_default) FROM information_schema.columns WHERE table_schema = 'public'",
 		"SELECT concat_ws(' ', tablename, indexdef) FROM pg_indexes WHERE schemaname = 'public'",
@@ -64,9 +64,15 @@ func tablePartsOf(d *dbrig.Database) (rows []string) {
 		"SELECT concat_ws(' ', table_name, table_comment) FROM information_schema.tables WHERE table_schema = DATABASE()",
 	}}
 	for _, query := range queries[d.Plugin] {
-		rows = append(rows, d.Rows(query)...)
+		rows, err := d.Query(query)
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range rows {
+			parts = append(parts, *row[0])
+		}
 	}
-	return slices.DeleteFunc(rows, func(row string) bool { return strings.HasPrefix(row, "_weft_") })
+	return slices.DeleteFunc(parts, func(part string) bool { return strings.HasPrefix(part, "_weft_") }), nil
 }
 
 // onlyIn returns the rows that the other list lacks.
@@ -133,14 +139,17 @@ func TestIdleTablesFollowTheirDefinitionsBetweenSystems(t *testing.T) {
 				}
 				fresh := sides[1](t)
 				m.Says(0, "SUCCEEDED", "sync", m.source.URL(), fresh.URL(), "--with=schema")
-				want := tablePartsOf(fresh)
+				want := dbrig.Must(tablePartsOf(fresh))(t)
 				differences := func() []string {
-					have := tablePartsOf(m.target)
+					have := dbrig.Must(tablePartsOf(m.target))(t)
 					return append(onlyIn(have, want), onlyIn(want, have)...)
 				}
 				switch meeter {
 				case "follower":
-					dbrig.Eventually(t, "the definitions of the source", func() bool { return len(differences()) == 0 })
+					dbrig.Eventually(t, "the definitions of the source", func() bool {
+						have, err := tablePartsOf(m.target) // PostgreSQL fails on an index that the follower drops during the query
+						return err == nil && len(onlyIn(have, want))+len(onlyIn(want, have)) == 0
+					})
 				case "sync":
 					planned, compared := m.tablesWithRuns(m.syncArgs()...)
 					dbrig.Same(t, "the planned tables", redefined, planned)
