@@ -106,12 +106,8 @@ func (l *manyTables) loadTables(ctx context.Context) (*checkpoint.TableList, err
 
 func (l *manyTables) listTables(ctx context.Context) (*checkpoint.TableList, error) {
 	var list *checkpoint.TableList
-	o := l.catalog
-	err := retry.Insist(ctx, l.m.o.Log, step.PlanDeadline, "list tables", func(ctx context.Context) error {
-		found, err := tables.List(ctx, o)
-		if err == nil {
-			list, err = tables.Guarded(ctx, o, l.m.o.Root, found)
-		}
+	err := retry.Insist(ctx, l.m.o.Log, step.PlanDeadline, "list tables", func(ctx context.Context) (err error) {
+		list, err = tables.ListForRun(ctx, l.catalog, l.m.o.Root)
 		return err
 	})
 	if err != nil {

@@ -22,7 +22,6 @@ import (
 
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/subset"
-	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
@@ -149,45 +148,4 @@ func SourceNames(list []job.Table) []string {
 	}
 	slices.Sort(names)
 	return names
-}
-
-// WithChanges returns a list of a job's tables, with those that differ from the job's previous run.
-func WithChanges(ctx context.Context, root checkpoint.Root, name string, tables []job.Table) (*checkpoint.TableList, error) {
-	list := &checkpoint.TableList{Tables: tables}
-	known, err := root.KnownTables(ctx, name)
-	if names := SourceNames(tables); known != nil {
-		list.New, list.Vanished = Missing(names, known), Missing(known, names)
-	}
-	return list, err
-}
-
-// Guarded is WithChanges for a run that is about to begin. It refuses the job, or single new tables, if a hidden value
-// would reach the target.
-func Guarded(ctx context.Context, o Options, root checkpoint.Root, tables []job.Table) (*checkpoint.TableList, error) {
-	list, err := WithChanges(ctx, root, o.Spec.SeriesName(), tables)
-	if err != nil {
-		return nil, err
-	}
-	return list, catalogues.GuardTables(ctx, catalogues.Options(o), root, list)
-}
-
-// KnownNames returns the sorted names that are not new for the job's next run. A refused new table stays new.
-// Vanished tables stay known meanwhile, because it may be one of them under another name.
-func KnownNames(list *checkpoint.TableList) []string {
-	accepted := slices.DeleteFunc(slices.Clone(list.Tables), func(t job.Table) bool { return t.Refusal != "" || t.StaysNew })
-	refused := Missing(list.New, SourceNames(accepted))
-	names := Missing(SourceNames(list.Tables), refused)
-	if len(refused) > 0 {
-		names = append(names, list.Vanished...)
-		slices.Sort(names)
-	}
-	return names
-}
-
-// Missing returns the names of one sorted list that another one lacks.
-func Missing(names, in []string) []string {
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		_, found := slices.BinarySearch(in, name)
-		return found
-	})
 }

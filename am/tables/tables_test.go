@@ -53,10 +53,21 @@ func list(t *testing.T, s source, rules string) (*job.Spec, []job.Table, error) 
 
 func listWithLog(t *testing.T, s source, rules string, log *slog.Logger) (*job.Spec, []job.Table, error) {
 	t.Helper()
+	o, err := loadJob(t, s, nil, rules)
+	if err != nil {
+		return nil, nil, err
+	}
+	o.Log = log
+	all, err := tables.List(t.Context(), o)
+	return o.Spec, all, err
+}
+
+func loadJob(t *testing.T, s plugins.TableSource, reader plugins.Reader, rules string) (tables.Options, error) {
+	t.Helper()
 	newConfig := func() plugins.Config { return new(config) }
 	registry, err := plugins.NewRegistry(plugins.Plugin{Name: "db", Source: s, URLs: &plugins.URLs{ServerKeys: []string{"url"}},
 		NewReaderConfig: newConfig, NewWriterConfig: newConfig,
-		NewReader: func(plugins.Config, plugins.Setup) (plugins.Reader, error) { return nil, nil },
+		NewReader: func(plugins.Config, plugins.Setup) (plugins.Reader, error) { return reader, nil },
 		NewWriter: func(plugins.Config, plugins.Setup) (plugins.Writer, error) { return nil, nil }})
 	if err != nil {
 		t.Fatal(err)
@@ -66,11 +77,10 @@ func listWithLog(t *testing.T, s source, rules string, log *slog.Logger) (*job.S
 "tables": [`+rules+`]}]}}`), jobfile.Options{Registry: registry})
 	for _, d := range found {
 		if d.Severity == plugins.Fail {
-			return nil, nil, d
+			return tables.Options{}, d
 		}
 	}
-	all, err := tables.List(t.Context(), tables.Options{Spec: spec, Registry: registry, Log: log})
-	return spec, all, err
+	return tables.Options{Spec: spec, Registry: registry}, nil
 }
 
 var shop = source{"shop": {"users", "Items", "orders_0", "orders_1", "tmp_a", "v_sales"}, "old_0": {"users"}, "old_1": {"users"},
