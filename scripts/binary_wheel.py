@@ -10,12 +10,12 @@ import sys
 import zipfile
 from pathlib import Path
 
-# The binary for Linux is static, so it fits each C library. Go 1.26 needs macOS 12.
+# The binary for Linux is static, so it fits each C library. Go 1.27 needs macOS 13.
 TAGS = {
     "linux/amd64": ["manylinux1_x86_64", "musllinux_1_1_x86_64"],
     "linux/arm64": ["manylinux2014_aarch64", "musllinux_1_1_aarch64"],
-    "darwin/amd64": ["macosx_12_0_x86_64"],
-    "darwin/arm64": ["macosx_12_0_arm64"],
+    "darwin/amd64": ["macosx_13_0_x86_64"],
+    "darwin/arm64": ["macosx_13_0_arm64"],
 }
 
 

@@ -24,7 +24,7 @@ jobs:
         call: ${{ fromJSON(inputs.calls) }}
     # The tests install packages of Debian 12. Some of them make network namespaces, or start Kubernetes.
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v4

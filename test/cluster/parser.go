@@ -18,37 +18,6 @@ const (
 	dotnetPackage    = "dotnet-sdk=10.0.401"
 )
 
-// CondaProgram returns the program of a package of conda-forge that needs no other package. spec is NAME=VERSION.
-func CondaProgram(ctx context.Context, spec string) (string, error) {
-	cache, err := testenv.CacheDir()
-	if err != nil {
-		return "", err
-	}
-	root, err := condaFolder(ctx, cache, spec, "--no-deps")
-	name, _, _ := strings.Cut(spec, "=")
-	return filepath.Join(root, "bin", name), err
-}
-
-// condaFolder returns a folder of the cache that has a package of conda-forge.
-func condaFolder(ctx context.Context, cache, spec string, flags ...string) (string, error) {
-	name, _, _ := strings.Cut(spec, "=")
-	if err := refuseInShort(name); err != nil {
-		return "", err
-	}
-	dir, err := cachedFolder(ctx, cache, name+"-"+shortHash(spec), 3*fetchLimit, func(ctx context.Context, dir string) error {
-		micromamba := tool{program: "micromamba"}.find()
-		if micromamba == "" {
-			return errors.New("the tests fetch " + name + " with micromamba: put that program into PATH")
-		}
-		argv := append([]string{micromamba, "create", "-y", "-q", "-p", filepath.Join(dir, "env"), "-c", "conda-forge", spec}, flags...)
-		return retryDownload(ctx, func(ctx context.Context) error {
-			_, err := commandOutput(ctx, dir, os.Environ(), argv...)
-			return err
-		})
-	})
-	return filepath.Join(dir, "env"), err
-}
-
 // firstFile returns the first path that matches a pattern.
 func firstFile(pattern ...string) (string, error) {
 	found, err := filepath.Glob(filepath.Join(pattern...))

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/apache/thrift/lib/go/thrift"
-	tcli "github.com/beltran/gohive/hiveserver"
+	tcli "github.com/beltran/gohive/v2/hiveserver"
 
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"

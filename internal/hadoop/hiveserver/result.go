@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	tcli "github.com/beltran/gohive/hiveserver"
+	tcli "github.com/beltran/gohive/v2/hiveserver"
 )
 
 // Result is the answer to a query.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	tcli "github.com/beltran/gohive/hiveserver"
+	tcli "github.com/beltran/gohive/v2/hiveserver"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 	"github.com/weft-hadoop/weft/internal/support/retry"

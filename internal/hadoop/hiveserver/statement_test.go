@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 
 	"github.com/apache/thrift/lib/go/thrift"
-	tcli "github.com/beltran/gohive/hiveserver"
+	tcli "github.com/beltran/gohive/v2/hiveserver"
 
 	own "github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )

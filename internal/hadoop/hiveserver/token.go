@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	tcli "github.com/beltran/gohive/hiveserver"
+	tcli "github.com/beltran/gohive/v2/hiveserver"
 
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )

@@ -4,6 +4,7 @@ package lint
 
 import (
 	"bytes"
+	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,14 +17,14 @@ import (
 )
 
 const (
-	golangciLint = "golangci-lint=2.12.2"
+	golangciLint = "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0"
 	actionlint   = "actionlint=1.7.12"
 	onlyVet      = "--config=test/repo/lint/othertags.yml"
 )
 
-func installed(t *testing.T, spec string) string {
+func installed(t *testing.T, install func(context.Context, string) (string, error), spec string) string {
 	t.Helper()
-	program, err := cluster.CondaProgram(t.Context(), spec)
+	program, err := install(t.Context(), spec)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +57,7 @@ func ownLintCache(t *testing.T) []string {
 
 // The tag long covers most files. Further calls check those that need other tags, or none.
 func TestGolangciLint(t *testing.T) {
-	program, cache := installed(t, golangciLint), ownLintCache(t)
+	program, cache := installed(t, cluster.GoProgram, golangciLint), ownLintCache(t)
 	check(t, cache, program, "run", "--build-tags=long", "./...")
 	check(t, cache, program, "run", onlyVet, "--build-tags=faultpoints", "./internal/fsys/faultpoint")
 	check(t, cache, program, "run", onlyVet, "--build-tags=profile", "--tests=false", "./client/cli")
@@ -73,7 +74,7 @@ func TestGolangciLint(t *testing.T) {
 func TestBuildForMacOS(t *testing.T) {
 	macOS := []string{"GOOS=darwin", "GOARCH=arm64", "CGO_ENABLED=0"}
 	check(t, macOS, "go", "build", "-o", os.DevNull, "./cmd/weft")
-	vet := []string{installed(t, golangciLint), "run", "--tests=false", onlyVet}
+	vet := []string{installed(t, cluster.GoProgram, golangciLint), "run", "--tests=false", onlyVet}
 	for _, f := range parsed(t) {
 		if strings.HasSuffix(f.Path, "_linux.go") {
 			vet = append(vet, "./"+f.Dir)
@@ -83,7 +84,7 @@ func TestBuildForMacOS(t *testing.T) {
 }
 
 func TestWorkflowsPassActionlint(t *testing.T) {
-	check(t, nil, installed(t, actionlint))
+	check(t, nil, installed(t, cluster.CondaProgram, actionlint))
 }
 
 // MkDocs fails on a broken link or anchor, and on a page that is missing in the navigation.
