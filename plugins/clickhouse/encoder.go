@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -96,9 +96,10 @@ func (t *valueType) appendText(dst, text []byte) (_ []byte, fits bool) {
 		number, ok := t.numbers[string(text)]
 		return t.appendInteger(dst, number), ok
 	case t.layout == uuidLayout:
-		id, err := uuid.ParseBytes(text)
+		var id uuid.UUID
+		err := id.UnmarshalText(text)
 		id = swapHalves(id)
-		return append(dst, id[:]...), err == nil && uuid.Validate(string(text)) == nil // ParseBytes takes any characters for braces
+		return append(dst, id[:]...), err == nil
 	case t.layout == addressLayout:
 		address, err := netip.ParseAddr(string(text))
 		wide := address.As16()

@@ -11,8 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -187,7 +186,7 @@ func (w *writer) newSnapshots(ctx context.Context, plan *commitPlan, added []ent
 func (w *writer) newSnapshot(ctx context.Context, id int64, parent *snapshot, added []entry, removed map[string]bool) (*snapshot, error) {
 	m := w.design.metadata
 	s := &snapshot{ID: id, Time: m.now(), SchemaID: &m.SchemaID,
-		ManifestList: fmt.Sprintf("%s/snap-%d-%s.avro", m.folder("metadata"), id, uuid.NewString())}
+		ManifestList: fmt.Sprintf("%s/snap-%d-%s.avro", m.folder("metadata"), id, uuid.NewV4().String())}
 	last := m.LastSequence
 	if parent != nil {
 		s.Parent = &parent.ID

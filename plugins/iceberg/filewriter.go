@@ -5,8 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
@@ -47,7 +46,7 @@ func (f *fileWriter) BeginGroup(g filetarget.Group) {
 }
 
 func (f *fileWriter) begin(content int64, p partition) {
-	location := f.w.runFolder(f.w.design.metadata) + "/" + uuid.NewString() + ".parquet"
+	location := f.w.runFolder(f.w.design.metadata) + "/" + uuid.NewV4().String() + ".parquet"
 	f.entry = entry{tableFile: tableFile{Content: content, Path: location, Format: "PARQUET"}, partition: p, status: statusAdded, details: object{}}
 	f.metrics = make([]metrics, len(f.row.Parts))
 }

@@ -10,8 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -99,7 +98,7 @@ func (c hadoopCatalog) checkPlace(ctx context.Context, recorded string) error {
 	if recorded == own || c.isInPlace.Load() {
 		return nil
 	}
-	probe := "/metadata/.weft-probe-" + uuid.NewString()
+	probe := "/metadata/.weft-probe-" + uuid.NewV4().String()
 	if err := c.WriteFile(ctx, own+probe, nil); plugins.ReasonOf(err) == plugins.ReasonPermission {
 		return nil // this account may only look
 	} else if err != nil {

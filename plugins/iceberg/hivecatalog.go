@@ -10,8 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/fault"
@@ -71,7 +70,7 @@ func hiveType(t fieldType) string {
 }
 
 func metadataName(folder string, version int) string {
-	return fmt.Sprintf("%s/%05d-%s.metadata.json", folder, version, uuid.NewString())
+	return fmt.Sprintf("%s/%05d-%s.metadata.json", folder, version, uuid.NewV4().String())
 }
 
 func (c *hiveCatalog) create(ctx context.Context, want *metadata) error {

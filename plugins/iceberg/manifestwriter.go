@@ -10,8 +10,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/twmb/avro"
 	"github.com/twmb/avro/ocf"
 
@@ -193,7 +193,7 @@ func (t *table) writeManifest(ctx context.Context, m *metadata, folder string, s
 	for _, b := range bounds {
 		summaries = append(summaries, b.summary())
 	}
-	location := folder + "/" + uuid.NewString() + "-m0.avro"
+	location := folder + "/" + uuid.NewV4().String() + "-m0.avro"
 	result := manifest{"manifest_path": location, "partition_spec_id": int64(spec.ID), "content": content, "added_snapshot_id": snapshot,
 		"sequence_number": int64(math.MaxInt64), "min_sequence_number": lowest, "partitions": summaries}
 	if slices.ContainsFunc(types.Parts, lake.IsUUID) { // engines disagree on their order, and a summary must have bounds

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/tidwall/gjson"
 	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
@@ -34,7 +34,7 @@ func (t *table) readMetadata(ctx context.Context, file string) (*metadata, error
 
 // firstFile returns the metadata of a new table.
 func (m *metadata) firstFile(location string) ([]byte, error) {
-	return json.Marshal(object{"format-version": m.Version, "table-uuid": uuid.NewString(), "location": location,
+	return json.Marshal(object{"format-version": m.Version, "table-uuid": uuid.NewV4().String(), "location": location,
 		"last-sequence-number": 0, "last-updated-ms": time.Now().UnixMilli(), "last-column-id": m.LastColumn,
 		"schemas": m.Schemas, "current-schema-id": m.SchemaID, "partition-specs": m.Specs, "default-spec-id": m.SpecID,
 		"last-partition-id": firstPartitionID + len(m.Specs[0].Fields) - 1, "properties": m.Properties,

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
@@ -107,7 +107,7 @@ func (f field) tree() (t *hivetype.Type, err error) {
 	if _, notFixed := fmt.Sscanf(name, "fixed[%d]", &t.FixedBytes); notFixed == nil {
 		name = "binary"
 	} else if name == "uuid" {
-		t.FixedBytes = len(uuid.Nil)
+		t.FixedBytes = len(uuid.UUID{})
 	}
 	switch {
 	case t.Nesting != hivetype.Primitive:

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"uuid"
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
-	"github.com/google/uuid"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -77,7 +77,7 @@ func (w *writer) compareUnit(ctx context.Context, fresh []entry) (needed []entry
 	if err != nil {
 		return nil, "", err
 	}
-	findings = uuid.NewString() + ".json"
+	findings = uuid.NewV4().String() + ".json"
 	return needed, findings, w.WriteFile(ctx, w.runFolder(d.metadata)+"/"+findings, []byte(jsonOf(found)))
 }
 

@@ -3,8 +3,8 @@ package mongodb
 import (
 	"bytes"
 	"fmt"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/tidwall/gjson"
 	"go.mongodb.org/mongo-driver/v2/bson"
 
@@ -17,8 +17,8 @@ func ownValueOf(c *plugins.Column, v *plugins.Vector, row int) (any, error) {
 	switch {
 	case v.IsNull(row):
 	case c.IsUUID:
-		id, err := uuid.ParseBytes(v.Bytes(row))
-		if err != nil {
+		var id uuid.UUID
+		if err := id.UnmarshalText(v.Bytes(row)); err != nil {
 			return nil, fmt.Errorf("%.60q is no UUID", v.Bytes(row))
 		}
 		return bson.Binary{Subtype: bson.TypeBinaryUUID, Data: id[:]}, nil

@@ -9,8 +9,8 @@ import (
 	"io"
 	"math"
 	"math/bits"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/parquet-go/parquet-go/encoding/rle"
 	"github.com/parquet-go/parquet-go/encoding/thrift"
 	"github.com/parquet-go/parquet-go/format"
@@ -175,7 +175,8 @@ func (c *column) append(v *plugins.Vector, from, to int) {
 			if c.Kind == plugins.KindBytes {
 				dst = append(dst, v.Bytes(i)...)
 			} else if c.Kind == plugins.KindString {
-				id, err := uuid.ParseBytes(v.Bytes(i))
+				var id uuid.UUID
+				err := id.UnmarshalText(v.Bytes(i))
 				dst, c.err = append(dst, id[:]...), cmp.Or(c.err, err)
 			} else if dst, ok = appendUnscaled(dst, v.Bytes(i), c.Scale, c.size); !ok {
 				c.err = fmt.Errorf("column %q: %q is not a decimal of the scale %d", c.path[0], v.Bytes(i), c.Scale)

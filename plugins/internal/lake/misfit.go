@@ -4,8 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/plugins"
@@ -26,7 +25,7 @@ func Misfit(values *hivetype.Values, v *plugins.Vector, row int) string {
 		}
 		return nestedMisfit(values)
 	case IsUUID(t):
-		if _, err := uuid.ParseBytes(v.Bytes(row)); err != nil || len(v.Bytes(row)) != 36 {
+		if err := new(uuid.UUID).UnmarshalText(v.Bytes(row)); err != nil || len(v.Bytes(row)) != 36 {
 			return "the text is no UUID"
 		}
 	case t.FixedBytes > 0 && len(v.Bytes(row)) != t.FixedBytes:

@@ -5,8 +5,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"math"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/plugins"
@@ -28,7 +27,8 @@ func AppendValue(dst []byte, t *hivetype.Type, v *plugins.Vector, row int) []byt
 		binary.BigEndian.PutUint64(whole[8:], uint64(low))
 		return append(dst, Shortest(whole[:])...)
 	case IsUUID(t):
-		id, _ := uuid.ParseBytes(v.Bytes(row)) // Misfit has looked at it
+		var id uuid.UUID
+		_ = id.UnmarshalText(v.Bytes(row)) // Misfit has looked at it
 		return append(dst, id[:]...)
 	case v.InData():
 		return append(dst, v.Bytes(row)...)

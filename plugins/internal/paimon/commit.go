@@ -11,8 +11,7 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
@@ -345,4 +344,4 @@ func (w *writer) RemovePart(ctx context.Context, part plugins.Part) error {
 const markPrefix = "weft-"
 
 // newMark returns a commit user for files and snapshots that belong to no run.
-func newMark() string { return markPrefix + digestOf(uuid.NewString()) }
+func newMark() string { return markPrefix + digestOf(uuid.NewV4().String()) }

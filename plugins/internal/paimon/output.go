@@ -11,8 +11,7 @@ import (
 	"strings"
 	"sync"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
@@ -42,7 +41,7 @@ func (t *table) newOutput(l *layout, mark, notes string) (o *output, err error) 
 	return o, err
 }
 
-func (o *output) newName(prefix string) string { return prefix + o.mark + "-" + uuid.NewString() }
+func (o *output) newName(prefix string) string { return prefix + o.mark + "-" + uuid.NewV4().String() }
 
 // enter prepares a folder of the table for new files. It is safe for concurrent use.
 func (o *output) enter(ctx context.Context, folder string) error {

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"uuid"
 
-	"github.com/google/uuid"
 	_ "modernc.org/sqlite" // the driver of the source
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -141,7 +141,7 @@ func TestJavaAndWeftTakeTurns(t *testing.T) {
 // loadBeside lets Java commit before weft plans its commit, and again before weft applies it.
 func (tb *table) loadBeside(mode string, beforePlan, beforeApply []string) error {
 	ctx, t := tb.t.Context(), tb.t
-	w, err := tb.newWriter(uuid.NewString(), mode)
+	w, err := tb.newWriter(uuid.NewV4().String(), mode)
 	must(t, err)
 	defer w.Close()
 	target, _, err := w.(plugins.Mapper).Map(ctx, pairColumns)
