@@ -134,8 +134,7 @@ func TestParseText(t *testing.T) {
 		var v Vector
 		v.Reset(c.kind)
 		err := ParseText(&v, []byte(c.text))
-		var parse *ParseError
-		if errors.As(err, &parse) {
+		if parse, ok := errors.AsType[*ParseError](err); ok {
 			if parse.Code != c.code || v.Len() != 0 || len(v.Data) != 0 {
 				t.Errorf("%v %q: code %q, want %q; %d values left", c.kind, c.text, parse.Code, c.code, v.Len())
 			}

@@ -3,6 +3,7 @@ package plugins
 import (
 	"bytes"
 	"math"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -221,10 +222,8 @@ func appendJavaFloat(dst []byte, x float64, bits int) []byte {
 	start := len(dst)
 	if abs == 0 || abs >= 1e-3 && abs < 1e7 {
 		dst = strconv.AppendFloat(dst, x, 'f', -1, bits)
-		for _, c := range dst[start:] {
-			if c == '.' {
-				return dst
-			}
+		if slices.Contains(dst[start:], '.') {
+			return dst
 		}
 		return append(dst, ".0"...)
 	}

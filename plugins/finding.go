@@ -63,8 +63,7 @@ func Misconfigured(key, text, hint string) Finding {
 // FindingOf converts an error to a Fail with its reason and hint.
 func FindingOf(key string, err error) Finding {
 	f := Finding{Severity: Fail, Reason: ReasonOf(err), Key: key, Text: err.Error()}
-	var classed *Error
-	if errors.As(err, &classed) {
+	if classed, ok := errors.AsType[*Error](err); ok {
 		f.Hint, f.Advice = classed.Hint, classed.Advice
 	}
 	return f

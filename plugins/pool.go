@@ -3,6 +3,7 @@ package plugins
 import (
 	"errors"
 	"io"
+	"slices"
 	"sync"
 )
 
@@ -30,8 +31,8 @@ func (p *Pool) Take(key string) io.Closer {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for i := len(p.idle) - 1; i >= 0; i-- {
-		if found := p.idle[i]; found.key == key {
+	for i, found := range slices.Backward(p.idle) {
+		if found.key == key {
 			p.idle = append(p.idle[:i], p.idle[i+1:]...)
 			return found.connection
 		}

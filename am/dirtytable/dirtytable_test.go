@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"path"
 	"strings"
 	"sync"
@@ -89,9 +90,7 @@ func tree(t *testing.T, store fsys.FS, dir string) map[string]string {
 			if strings.HasPrefix(e.Name, ".weft") {
 				all[name] = "(folder)"
 			}
-			for k, v := range tree(t, store, name) {
-				all[k] = v
-			}
+			maps.Copy(all, tree(t, store, name))
 			continue
 		}
 		data, err := fsys.ReadFile(context.Background(), store, name, 1<<20)

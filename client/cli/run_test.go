@@ -222,9 +222,8 @@ func TestResultThatCannotBePrinted(t *testing.T) {
 		if err != nil {
 			stderr.WriteString(errcode.ReportOf(err).Hint)
 		}
-		var told reportedExit
 		code := errcode.ExitCode(err)
-		if errors.As(err, &told) {
+		if told, ok := errors.AsType[reportedExit](err); ok {
 			code = int(told)
 		}
 		if code != tt.code || !strings.Contains(stderr.String(), tt.text) {

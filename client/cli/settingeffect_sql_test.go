@@ -73,7 +73,7 @@ func TestEachSettingOfSQLWritersActsOrIsReported(t *testing.T) {
 	const existing = `CREATE TABLE t (id INTEGER PRIMARY KEY, code INT UNIQUE, note TEXT, amount INT, kept INT);
 		INSERT INTO t VALUES (1, 10, 'old', 0, 1), (2, 20, 'old', 0, 1), (9, 90, 'old', 0, 1)`
 	ofCreation := changes{}
-	for _, key := range strings.Fields("create createWith types uniqueKey") {
+	for key := range strings.FieldsSeq("create createWith types uniqueKey") {
 		ofCreation[key] = sqlWriterChanges[key]
 	}
 	ofCreation["updateKey"] = `"updateKey": ["amount"]` // a plain copy cannot give its table a key that repeats, as code does

@@ -118,7 +118,7 @@ func commandLines(commands []*cobra.Command) string {
 func shortFlags(cmd *cobra.Command, name string) *pflag.FlagSet {
 	all, shown := cmd.LocalFlags(), pflag.NewFlagSet(name, pflag.ContinueOnError)
 	shown.SortFlags = false
-	for _, flag := range strings.Fields(mainFlags[name]) {
+	for flag := range strings.FieldsSeq(mainFlags[name]) {
 		shown.AddFlag(all.Lookup(flag))
 	}
 	if mainFlags[name] == "" {

@@ -16,7 +16,7 @@ func TestShortHelpFitsOnAScreen(t *testing.T) {
 		if lines := strings.Count(text, "\n"); lines > mostLines {
 			t.Errorf("%s -h has %d lines", cmd.CommandPath(), lines)
 		}
-		for _, name := range strings.Fields(overrides) {
+		for name := range strings.FieldsSeq(overrides) {
 			if strings.Contains(text, "  --"+name+" ") {
 				t.Errorf("%s -h has the override --%s", cmd.CommandPath(), name)
 			}
@@ -33,7 +33,7 @@ func TestShortHelpFitsOnAScreen(t *testing.T) {
 
 func TestLongHelpKeepsTheOverrides(t *testing.T) {
 	help := weft(t, nil, "run", "--help")
-	for _, name := range strings.Fields(overrides) {
+	for name := range strings.FieldsSeq(overrides) {
 		help.want(t, 0, "  --"+name+" ")
 	}
 }

@@ -38,7 +38,7 @@ const (
 // wantedSettings override what a profile may set to cut a result, or to drop or delay a block, without an error.
 func wantedSettings(writes bool) map[string]string {
 	wanted := map[string]string{"limit": "0", "offset": "0", "skip_unavailable_shards": "0", "use_query_cache": "0"}
-	for _, limit := range strings.Fields("read result timeout group_by sort set join distinct transfer") {
+	for limit := range strings.FieldsSeq("read result timeout group_by sort set join distinct transfer") {
 		wanted[limit+"_overflow_mode"], wanted[limit+"_overflow_mode_leaf"] = "throw", "throw"
 	}
 	if writes {
@@ -72,7 +72,7 @@ func (c *client) findProfile(ctx context.Context) (p profile, _ error) {
 		return p, err
 	}
 	p.known, p.askedAt = map[string]string{"version": rows[0][1]}, time.Now()
-	for _, pair := range strings.Fields(rows[0][2]) {
+	for pair := range strings.FieldsSeq(rows[0][2]) {
 		name, value, _ := strings.Cut(pair, "=")
 		p.known[name] = value
 	}

@@ -41,8 +41,8 @@ func TestMarkedRowsGetTheTextsOfTheirArrays(t *testing.T) {
 	a.Agrees(flags...)
 	a.Exec("UPDATE t SET id = gen_random_uuid() WHERE n < 3; UPDATE t SET words = '{{a},{b}}', moments = '{infinity}' WHERE n = 3")
 	a.Agrees(flags...)
-	chosen := strings.Fields("ints amounts prices reals flags days clocks raws ids moods documents smalls cells")
-	for _, name := range chosen {
+	chosen := strings.FieldsSeq("ints amounts prices reals flags days clocks raws ids moods documents smalls cells")
+	for name := range chosen {
 		flags = append(flags, "--type=column "+name+"=string")
 	}
 	a.Agrees(flags...)

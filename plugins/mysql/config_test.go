@@ -158,7 +158,7 @@ func TestDoubtfulParameters(t *testing.T) {
 		for _, f := range c.Validate() {
 			got += f.Severity.String() + " " + f.Key + " " + f.Text
 		}
-		for _, word := range strings.Fields(want) {
+		for word := range strings.FieldsSeq(want) {
 			if !strings.Contains(got, word) {
 				t.Errorf("%s: %q lacks %s", query, got, word)
 			}

@@ -82,8 +82,7 @@ func (l *loading) write(ctx context.Context, from, to int, fill func(b *plugins.
 		b.EndRow(50)
 	}
 	err := l.w.Write(ctx, b)
-	var rows *plugins.RowErrors
-	if errors.As(err, &rows) {
+	if rows, ok := errors.AsType[*plugins.RowErrors](err); ok {
 		l.refused = append(l.refused, rows.Rows...)
 		l.unit.Counters.RowsDirty += int64(len(rows.Rows))
 		l.unit.Counters.RowsWritten -= int64(len(rows.Rows))

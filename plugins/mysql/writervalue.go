@@ -152,7 +152,7 @@ func textChecks(c columnInfo) []sqldb.ValueCheck {
 func checkEnumNumber(c columnInfo) sqldb.ValueCheck {
 	_, list, _ := strings.Cut(c.SourceType, "('")
 	members := make(map[string]bool)
-	for _, member := range strings.Split(strings.TrimSuffix(list, "')"), "','") {
+	for member := range strings.SplitSeq(strings.TrimSuffix(list, "')"), "','") {
 		members[member] = true
 	}
 	return func(v *plugins.Vector, i int) (plugins.RowCode, string) {

@@ -66,7 +66,7 @@ func urlSettings(t sqlconn.Target) []string {
 	set := func(name, value string) {
 		list = append(list, "SELECT set_config("+sqltext.QuoteText(name)+", "+sqltext.QuoteText(value)+", false)")
 	}
-	for _, field := range strings.Fields(t.Parameters["options"]) {
+	for field := range strings.FieldsSeq(t.Parameters["options"]) {
 		field = strings.TrimPrefix(strings.TrimPrefix(field, "-c"), "--")
 		if name, value, ok := strings.Cut(field, "="); ok {
 			set(name, value)

@@ -30,7 +30,7 @@ func TestRespelledViews(t *testing.T) {
 // A label keeps its number when it is renamed. A new type has new numbers, and its labels must not be taken for renamed ones.
 func TestEnumIsRenamedOnlyByItsNumbers(t *testing.T) {
 	members := func(text string) (list []typeMember) {
-		for _, field := range strings.Fields(text) {
+		for field := range strings.FieldsSeq(text) {
 			list = append(list, typeMember{ID: field[:1], Name: field[1:]})
 		}
 		return list

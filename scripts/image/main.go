@@ -56,7 +56,7 @@ func build(o options) error {
 		return err
 	}
 	archive := oci.Archive{Name: "localhost/weft:" + notInTags.ReplaceAllString(o.version, "-"), Created: commitTime()}
-	for _, goarch := range strings.Fields(o.architectures) {
+	for goarch := range strings.FieldsSeq(o.architectures) {
 		weft := oci.Weft{Architecture: goarch, Version: o.version, Certificates: certificates}
 		if weft.Binary, err = compile(goarch, o.version); err != nil {
 			return err

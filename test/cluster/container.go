@@ -99,7 +99,7 @@ func processes() ([]string, error) {
 // containerOf reads id and node from an environment, and reports whether it belongs to a container of this Hadoop.
 func (h *Hadoop) containerOf(environ []byte) (Container, bool) {
 	var c Container
-	for _, v := range bytes.Split(environ, []byte{0}) {
+	for v := range bytes.SplitSeq(environ, []byte{0}) {
 		name, value, _ := strings.Cut(string(v), "=")
 		switch name {
 		case "CONTAINER_ID":

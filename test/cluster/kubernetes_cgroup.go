@@ -100,7 +100,7 @@ func parentV2(root, own string) (string, error) {
 
 func furnishV2(dir string) error {
 	controllers, err := os.ReadFile(filepath.Join(dir, "cgroup.controllers"))
-	for _, name := range strings.Fields(string(controllers)) {
+	for name := range strings.FieldsSeq(string(controllers)) {
 		err = errors.Join(err, setCgroup(dir, "cgroup.subtree_control", "+"+name))
 	}
 	return errors.Join(err, setCgroup(dir, "cpu.weight", "1000"))

@@ -69,7 +69,7 @@ func writeToolsImage(ctx context.Context, dir string) error {
 		return err
 	}
 	files := []oci.File{{Path: "bin", Mode: fs.ModeDir | 0o755}, {Path: "bin/busybox", Mode: 0o755, Data: binary}}
-	for _, name := range strings.Fields(names) {
+	for name := range strings.FieldsSeq(names) {
 		if name != "busybox" {
 			files = append(files, oci.File{Path: "bin/" + name, Mode: fs.ModeSymlink | 0o777, Data: []byte("busybox")})
 		}

@@ -129,7 +129,7 @@ func processesOf(prefixes ...string) []int {
 }
 
 func anyVariable(environ []byte, prefixes []string) bool {
-	for _, v := range bytes.Split(environ, []byte{0}) {
+	for v := range bytes.SplitSeq(environ, []byte{0}) {
 		for _, p := range prefixes {
 			if bytes.HasPrefix(v, []byte(p)) {
 				return true

@@ -3,6 +3,7 @@ package cluster
 import (
 	"encoding/xml"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"sort"
@@ -15,13 +16,9 @@ type props map[string]string
 // with returns a copy with the layers added. Later layers override earlier ones.
 func (p props) with(layers ...map[string]string) props {
 	all := props{}
-	for k, v := range p {
-		all[k] = v
-	}
+	maps.Copy(all, p)
 	for _, layer := range layers {
-		for k, v := range layer {
-			all[k] = v
-		}
+		maps.Copy(all, layer)
 	}
 	return all
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -93,9 +94,7 @@ func rowOfDocument(t *testing.T, document bson.Raw) row {
 	if id := document.Lookup("_id"); id.IsNumber() && r["id"] == "" {
 		r["id"] = r["_id"]
 	} else if id.Type == bson.TypeEmbeddedDocument {
-		for name, value := range rowOfJSON(r["_id"]) {
-			r[name] = value
-		}
+		maps.Copy(r, rowOfJSON(r["_id"]))
 	}
 	return r
 }

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
@@ -125,7 +123,7 @@ func command(exception, message string) error {
 
 func (r Request) proto(responseID int32) *pb.AllocateRequestProto {
 	p := &pb.AllocateRequestProto{
-		ResponseId: &responseID, Progress: proto.Float32(min(max(r.Progress, 0), 1)), Release: record.ContainerIDs(r.Release),
+		ResponseId: &responseID, Progress: new(min(max(r.Progress, 0), 1)), Release: record.ContainerIDs(r.Release),
 	}
 	for _, a := range r.Asks {
 		p.Ask = append(p.Ask, a.proto())
@@ -143,7 +141,7 @@ func (a Ask) proto() *pb.ResourceRequestProto {
 	name := cmp.Or(a.Name, Anywhere)
 	p := &pb.ResourceRequestProto{
 		Priority: record.Priority(a.Priority), ResourceName: &name, Capability: a.Resource.Proto(), NumContainers: &a.Count,
-		RelaxLocality: proto.Bool(!a.Strict), AllocationRequestId: &a.AllocationRequestID,
+		RelaxLocality: new(!a.Strict), AllocationRequestId: &a.AllocationRequestID,
 	}
 	if a.Label != "" {
 		p.NodeLabelExpression = &a.Label

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
+	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -87,9 +88,9 @@ func (a *Ack) unpack(packed []byte) error {
 // Bad returns the last node of the pipeline that did not answer success, and what it answered; -1 if all did. A node
 // before it may only have passed the failure on.
 func (a *Ack) Bad() (index int, s Status) {
-	for i := len(a.Replies) - 1; i >= 0; i-- {
-		if a.Replies[i] != StatusSuccess {
-			return i, a.Replies[i]
+	for i, v := range slices.Backward(a.Replies) {
+		if v != StatusSuccess {
+			return i, v
 		}
 	}
 	return -1, StatusSuccess

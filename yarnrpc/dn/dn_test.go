@@ -266,14 +266,14 @@ func TestWriteRequest(t *testing.T) {
 }
 
 func TestResponses(t *testing.T) {
-	good, err := appendMessage(nil, &pb.BlockOpResponseProto{Status: proto.Int32(0), FirstBadLink: proto.String("")})
+	good, err := appendMessage(nil, &pb.BlockOpResponseProto{Status: proto.Int32(0), FirstBadLink: new("")})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := ReadResponse(bufio.NewReader(bytes.NewReader(good))); err != nil {
 		t.Errorf("success = %v", err)
 	}
-	bad, err := appendMessage(nil, &pb.BlockOpResponseProto{Status: proto.Int32(1), FirstBadLink: proto.String("127.0.0.1:9866"), Message: proto.String("no room")})
+	bad, err := appendMessage(nil, &pb.BlockOpResponseProto{Status: proto.Int32(1), FirstBadLink: new("127.0.0.1:9866"), Message: new("no room")})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -155,7 +155,7 @@ func (c scripted) Write(p []byte) (int, error) { return len(p), nil }
 func TestSecureRefused(t *testing.T) {
 	for want, m := range map[error]*pb.DataTransferEncryptorMessageProto{
 		ErrExpiredKey: {Status: proto.Int32(unknownKey)},
-		&Refusal{}:    {Status: proto.Int32(2), Message: proto.String("no"), AccessTokenError: proto.Bool(true)},
+		&Refusal{}:    {Status: proto.Int32(2), Message: new("no"), AccessTokenError: new(true)},
 	} {
 		wire, err := appendMessage(nil, m)
 		if err != nil {

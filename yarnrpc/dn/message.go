@@ -94,8 +94,8 @@ func AppendWriteRequest(dst []byte, r WriteRequest) ([]byte, error) {
 		Header: &pb.ClientOperationHeaderProto{
 			BaseHeader: &pb.BaseHeaderProto{Block: block, Token: r.Block.Token.Proto()}, ClientName: &r.Client,
 		},
-		Stage: proto.Int32(int32(r.Stage)), PipelineSize: proto.Uint32(uint32(len(r.Block.Replicas))),
-		MinBytesRcvd: proto.Uint64(uint64(r.MinBytes)), MaxBytesRcvd: proto.Uint64(uint64(r.MaxBytes)),
+		Stage: new(int32(r.Stage)), PipelineSize: new(uint32(len(r.Block.Replicas))),
+		MinBytesRcvd: new(uint64(r.MinBytes)), MaxBytesRcvd: new(uint64(r.MaxBytes)),
 		LatestGenerationStamp: &r.NewStamp,
 		RequestedChecksum:     &pb.ChecksumProto{Type: proto.Int32(checksumCRC32C), BytesPerChecksum: proto.Uint32(ChunkBytes)},
 		StorageType:           &first.StorageType, StorageId: &first.StorageID,

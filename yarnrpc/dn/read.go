@@ -44,7 +44,7 @@ func ReadBlock(conn io.ReadWriteCloser, r ReadRequest) (*BlockReader, error) {
 		Header: &pb.ClientOperationHeaderProto{
 			BaseHeader: &pb.BaseHeaderProto{Block: r.Block.Proto(), Token: r.Token.Proto()}, ClientName: &r.Client,
 		},
-		Offset: proto.Uint64(uint64(r.Offset)), Len: proto.Uint64(uint64(r.Bytes)),
+		Offset: new(uint64(r.Offset)), Len: new(uint64(r.Bytes)),
 	})
 	if err != nil {
 		return nil, err

@@ -53,7 +53,7 @@ func TestTrap01_EveryHeaderIsCompleteAndNegativeIDsComeAsUnsigned(t *testing.T) 
 	ping, err2 := AppendPing(nil, testClient)
 	context, err3 := AppendContext(nil, testProto, testClient, "", "")
 	request, err4 := AppendRequest(nil, testProto, Call{ID: 7, Retry: 2, ClientID: testClient, Context: "audit"}, "m", &pb.TokenProto{
-		Identifier: []byte{}, Password: []byte{}, Kind: proto.String(""), Service: proto.String("")})
+		Identifier: []byte{}, Password: []byte{}, Kind: new(""), Service: new("")})
 	if err := errors.Join(err1, err2, err3, err4); err != nil {
 		t.Fatal(err)
 	}
@@ -82,7 +82,7 @@ func TestTrap01_EveryHeaderIsCompleteAndNegativeIDsComeAsUnsigned(t *testing.T) 
 }
 
 func TestRequestRoundTrip(t *testing.T) {
-	want := &pb.GetDelegationTokenRequestProto{Renewer: proto.String("rm")}
+	want := &pb.GetDelegationTokenRequestProto{Renewer: new("rm")}
 	c := Call{ID: 0x7fffffff, Retry: 3, ClientID: testClient, Context: "audit"}
 	frame, err := AppendRequest([]byte("before"), testProto, c, "getDelegationToken", want)
 	if err != nil {

@@ -68,7 +68,7 @@ func (r Response) Decode(into proto.Message) error {
 func AppendResponse(dst []byte, r Response, message proto.Message) ([]byte, error) {
 	status := pb.RpcResponseHeaderProto_RpcStatusProto(r.Status)
 	h := &pb.RpcResponseHeaderProto{
-		CallId: proto.Uint32(uint32(r.CallID)), Status: &status, ServerIpcVersionNum: proto.Uint32(ipcVersion), ClientId: r.ClientID,
+		CallId: new(uint32(r.CallID)), Status: &status, ServerIpcVersionNum: proto.Uint32(ipcVersion), ClientId: r.ClientID,
 	}
 	if r.Status != StatusSuccess {
 		h.ExceptionClassName, h.ErrorMsg = &r.Exception, &r.Message

@@ -168,7 +168,7 @@ func find(c *token.Credentials, kind, service string) (token.Token, bool) {
 		if e.Token.Kind != kind {
 			continue
 		}
-		for _, have := range strings.Split(e.Token.Service, ",") {
+		for have := range strings.SplitSeq(e.Token.Service, ",") {
 			if slices.Contains(want, have) {
 				return e.Token, true
 			}

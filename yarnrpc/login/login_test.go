@@ -52,7 +52,7 @@ func tokenFile(t *testing.T, tokens ...token.Token) hadoopconf.LookupEnv {
 
 func managerToken(t *testing.T, service string) token.Token {
 	t.Helper()
-	raw, err := proto.Marshal(&pb.YARNDelegationTokenIdentifierProto{Owner: proto.String("alice@TEST.LOCAL")})
+	raw, err := proto.Marshal(&pb.YARNDelegationTokenIdentifierProto{Owner: new("alice@TEST.LOCAL")})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -41,7 +41,7 @@ func (c *Client) SetACL(ctx context.Context, path string, mode uint32, named []A
 			class = aclGroup
 		}
 		req.AclSpec = append(req.AclSpec,
-			&pb.AclEntryProto{Type: &class, Scope: proto.Int32(aclAccess), Permissions: proto.Int32(int32(e.Bits)), Name: &e.Name})
+			&pb.AclEntryProto{Type: &class, Scope: proto.Int32(aclAccess), Permissions: new(int32(e.Bits)), Name: &e.Name})
 	}
 	return c.callPath(ctx, "setAcl", path, req, &pb.SetAclResponseProto{})
 }

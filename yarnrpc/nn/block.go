@@ -7,8 +7,6 @@ import (
 	"strconv"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
@@ -26,7 +24,7 @@ func (b Block) String() string { return fmt.Sprintf("%s:blk_%d_%d", b.Pool, int6
 
 // Proto converts to the wire form (ExtendedBlockProto).
 func (b Block) Proto() *pb.ExtendedBlockProto {
-	return &pb.ExtendedBlockProto{PoolId: &b.Pool, BlockId: &b.ID, GenerationStamp: &b.Stamp, NumBytes: proto.Uint64(uint64(b.Bytes))}
+	return &pb.ExtendedBlockProto{PoolId: &b.Pool, BlockId: &b.ID, GenerationStamp: &b.Stamp, NumBytes: new(uint64(b.Bytes))}
 }
 
 func blockOf(p *pb.ExtendedBlockProto) Block {

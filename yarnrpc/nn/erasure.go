@@ -72,7 +72,7 @@ type InternalBlock struct {
 
 // BlockGroups returns the policy of an erasure-coded file, and the block groups of its first size bytes in order.
 func (c *Client) BlockGroups(ctx context.Context, path string, size int64) (Policy, []BlockGroup, error) {
-	req := &pb.GetBlockLocationsRequestProto{Src: &path, Offset: proto.Uint64(0), Length: proto.Uint64(uint64(size))}
+	req := &pb.GetBlockLocationsRequestProto{Src: &path, Offset: proto.Uint64(0), Length: new(uint64(size))}
 	var resp pb.GetBlockLocationsResponseProto
 	if err := c.callPath(ctx, "getBlockLocations", path, req, &resp); err != nil {
 		return Policy{}, nil, err

@@ -3,8 +3,6 @@ package nn
 import (
 	"context"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 )
 
@@ -32,6 +30,6 @@ func (c *Client) RenewLease(ctx context.Context, holder string) error {
 // Fsync makes the NameNode record the length of a file that is being written, so that readers see it after a crash. The
 // bytes themselves must have been flushed to the DataNodes before.
 func (c *Client) Fsync(ctx context.Context, path, holder string, fileID uint64, lastBlockLength int64) error {
-	req := &pb.FsyncRequestProto{Src: &path, Client: &holder, LastBlockLength: proto.Int64(lastBlockLength), FileId: &fileID}
+	req := &pb.FsyncRequestProto{Src: &path, Client: &holder, LastBlockLength: new(lastBlockLength), FileId: &fileID}
 	return c.callPath(ctx, "fsync", path, req, &pb.FsyncResponseProto{})
 }

@@ -6,8 +6,6 @@ import (
 	"io/fs"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 )
 
@@ -37,7 +35,7 @@ func (c *Client) Create(ctx context.Context, path string, o CreateOptions) (Stat
 	}
 	req := &pb.CreateRequestProto{
 		Src: &path, Masked: perm(o.Perm &^ c.Umask), Unmasked: perm(o.Perm), ClientName: &o.Holder, CreateFlag: &flags, CreateParent: &o.CreateParent,
-		Replication: &o.Replication, BlockSize: proto.Uint64(uint64(o.BlockSizeBytes)), CryptoProtocolVersion: []int32{encryptionZones},
+		Replication: &o.Replication, BlockSize: new(uint64(o.BlockSizeBytes)), CryptoProtocolVersion: []int32{encryptionZones},
 	}
 	var resp pb.CreateResponseProto
 	if err := c.callPath(ctx, "create", path, req, &resp); err != nil {
@@ -125,9 +123,9 @@ func (c *Client) SetTimes(ctx context.Context, path string, modified, accessed t
 // millis converts for setTimes, where -1 means "leave it".
 func millis(t time.Time) *uint64 {
 	if t.IsZero() {
-		return proto.Uint64(^uint64(0))
+		return new(^uint64(0))
 	}
-	return proto.Uint64(uint64(t.UnixMilli()))
+	return new(uint64(t.UnixMilli()))
 }
 
 func perm(mode uint32) *pb.FsPermissionProto { return &pb.FsPermissionProto{Perm: &mode} }

@@ -39,7 +39,7 @@ func (f *fake) Call(_ context.Context, method string, req, resp proto.Message) e
 func status(name string, set func(*pb.HdfsFileStatusProto)) *pb.HdfsFileStatusProto {
 	p := &pb.HdfsFileStatusProto{
 		FileType: proto.Int32(int32(nn.File)), Path: []byte(name), Length: proto.Uint64(10), Permission: &pb.FsPermissionProto{Perm: proto.Uint32(0o640)},
-		Owner: proto.String("alice"), Group: proto.String("users"), ModificationTime: proto.Uint64(1700000000123), AccessTime: proto.Uint64(0),
+		Owner: new("alice"), Group: new("users"), ModificationTime: proto.Uint64(1700000000123), AccessTime: proto.Uint64(0),
 		FileId: proto.Uint64(16386), BlockReplication: proto.Uint32(3), Blocksize: proto.Uint64(1 << 27),
 	}
 	if set != nil {
@@ -70,7 +70,7 @@ func TestStat(t *testing.T) {
 		t.Error("flag HAS_EC was overlooked")
 	}
 	if s := stat(t, func(p *pb.HdfsFileStatusProto) {
-		p.EcPolicy = &pb.ErasureCodingPolicyProto{Name: proto.String("RS-6-3-1024k"), Id: proto.Uint32(1)}
+		p.EcPolicy = &pb.ErasureCodingPolicyProto{Name: new("RS-6-3-1024k"), Id: proto.Uint32(1)}
 	}); s.ErasureCoding != "RS-6-3-1024k" {
 		t.Errorf("policy %q", s.ErasureCoding)
 	}
@@ -156,9 +156,9 @@ func TestARepeatedRenameKeepsItsIdentity(t *testing.T) {
 
 func TestRequestsOnTheWire(t *testing.T) {
 	f := &fake{answers: map[string]proto.Message{
-		"create": &pb.CreateResponseProto{Fs: status("", nil)}, "complete": &pb.CompleteResponseProto{Result: proto.Bool(true)},
-		"mkdirs": &pb.MkdirsResponseProto{Result: proto.Bool(true)}, "delete": &pb.DeleteResponseProto{Result: proto.Bool(true)},
-		"recoverLease": &pb.RecoverLeaseResponseProto{Result: proto.Bool(true)}, "isFileClosed": &pb.IsFileClosedResponseProto{Result: proto.Bool(true)},
+		"create": &pb.CreateResponseProto{Fs: status("", nil)}, "complete": &pb.CompleteResponseProto{Result: new(true)},
+		"mkdirs": &pb.MkdirsResponseProto{Result: new(true)}, "delete": &pb.DeleteResponseProto{Result: new(true)},
+		"recoverLease": &pb.RecoverLeaseResponseProto{Result: new(true)}, "isFileClosed": &pb.IsFileClosedResponseProto{Result: new(true)},
 	}}
 	c, ctx := nn.NewWith(f), t.Context()
 	o := nn.CreateOptions{Perm: 0o640, Holder: "h", Replication: 2, BlockSizeBytes: 1 << 20}
@@ -247,7 +247,7 @@ func TestFigures(t *testing.T) {
 		"getFsStats": &pb.GetFsStatsResponseProto{Capacity: proto.Uint64(9), Used: proto.Uint64(4), Remaining: proto.Uint64(5),
 			UnderReplicated: proto.Uint64(0), CorruptBlocks: proto.Uint64(0), MissingBlocks: proto.Uint64(0)},
 		"getServerDefaults": &pb.GetServerDefaultsResponseProto{ServerDefaults: &pb.FsServerDefaultsProto{BlockSize: proto.Uint64(1 << 27), BytesPerChecksum: proto.Uint32(512),
-			WritePacketSize: proto.Uint32(65536), Replication: proto.Uint32(3), FileBufferSize: proto.Uint32(4096), TrashInterval: proto.Uint64(60), EncryptDataTransfer: proto.Bool(true)}},
+			WritePacketSize: proto.Uint32(65536), Replication: proto.Uint32(3), FileBufferSize: proto.Uint32(4096), TrashInterval: proto.Uint64(60), EncryptDataTransfer: new(true)}},
 	}}
 	c := nn.NewWith(f)
 	if s, err := c.ContentSummary(t.Context(), "/x"); err != nil || s != (nn.Summary{Bytes: 5, Files: 2, Dirs: 1, SpaceBytes: 15, NameQuota: -1, SpaceQuotaBytes: -1}) {

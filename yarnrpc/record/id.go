@@ -1,8 +1,6 @@
 package record
 
 import (
-	"google.golang.org/protobuf/proto"
-
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
@@ -57,4 +55,4 @@ func NodeID(n yarnid.Node) *pb.NodeIdProto {
 }
 
 // Priority converts to protobuf.
-func Priority(n int32) *pb.PriorityProto { return &pb.PriorityProto{Priority: proto.Int32(n)} }
+func Priority(n int32) *pb.PriorityProto { return &pb.PriorityProto{Priority: new(n)} }

@@ -9,8 +9,6 @@ import (
 	"strconv"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
@@ -111,13 +109,13 @@ func (lc LaunchContext) Proto() (*pb.ContainerLaunchContextProto, error) {
 		if err != nil {
 			return nil, fmt.Errorf("local resource %s: %w", link, err)
 		}
-		p.LocalResources = append(p.LocalResources, &pb.StringLocalResourceMapProto{Key: proto.String(link), Value: r})
+		p.LocalResources = append(p.LocalResources, &pb.StringLocalResourceMapProto{Key: new(link), Value: r})
 	}
 	for _, key := range slices.Sorted(maps.Keys(lc.Env)) {
-		p.Environment = append(p.Environment, &pb.StringStringMapProto{Key: proto.String(key), Value: proto.String(lc.Env[key])})
+		p.Environment = append(p.Environment, &pb.StringStringMapProto{Key: new(key), Value: new(lc.Env[key])})
 	}
 	for _, key := range slices.Sorted(maps.Keys(lc.ServiceData)) {
-		p.ServiceData = append(p.ServiceData, &pb.StringBytesMapProto{Key: proto.String(key), Value: lc.ServiceData[key]})
+		p.ServiceData = append(p.ServiceData, &pb.StringBytesMapProto{Key: new(key), Value: lc.ServiceData[key]})
 	}
 	if lc.Credentials != nil {
 		p.Tokens = lc.Credentials.Encode()
@@ -150,7 +148,7 @@ func (r LocalResource) proto() (*pb.LocalResourceProto, error) {
 	}
 	visibility := cmp.Or(int32(r.Visibility), int32(AppOnly))
 	return &pb.LocalResourceProto{
-		Resource: u, Size: &r.SizeBytes, Timestamp: proto.Int64(r.ModTime.UnixMilli()), Type: &kind, Visibility: &visibility,
+		Resource: u, Size: &r.SizeBytes, Timestamp: new(r.ModTime.UnixMilli()), Type: &kind, Visibility: &visibility,
 	}, nil
 }
 
@@ -177,7 +175,7 @@ func parseURL(s string) (*pb.URLProto, error) {
 		p.Host = &host
 	}
 	if u.User != nil {
-		p.UserInfo = proto.String(u.User.String())
+		p.UserInfo = new(u.User.String())
 	}
 	return p, nil
 }

@@ -94,7 +94,7 @@ func TestLaunchContextCarriesEverything(t *testing.T) {
 
 func TestTrap13_TokensPassUnchanged(t *testing.T) {
 	// A newer server's identifier has fields that we do not know.
-	in := &pb.ContainerProto{ContainerToken: &pb.TokenProto{Identifier: []byte{0xfa, 0x3f, 1, 'x', 0, 255}, Password: []byte{}, Kind: proto.String("ContainerToken"), Service: proto.String("n1:1")}}
+	in := &pb.ContainerProto{ContainerToken: &pb.TokenProto{Identifier: []byte{0xfa, 0x3f, 1, 'x', 0, 255}, Password: []byte{}, Kind: new("ContainerToken"), Service: new("n1:1")}}
 	if out := FromContainer(in).Token.Proto(); !proto.Equal(out, in.ContainerToken) {
 		t.Errorf("got %v, want %v", out, in.ContainerToken)
 	}

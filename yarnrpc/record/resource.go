@@ -5,8 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 )
 
@@ -54,7 +52,7 @@ func (r Resource) Proto() *pb.ResourceProto {
 	p := &pb.ResourceProto{Memory: &r.MemoryMB, VirtualCores: &r.VCores}
 	for _, name := range slices.Sorted(maps.Keys(r.Others)) {
 		p.ResourceValueMap = append(p.ResourceValueMap, &pb.ResourceInformationProto{
-			Key: proto.String(name), Value: proto.Int64(r.Others[name]),
+			Key: new(name), Value: new(r.Others[name]),
 		})
 	}
 	return p

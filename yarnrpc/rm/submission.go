@@ -159,7 +159,7 @@ func (s Submission) proto() (*pb.ApplicationSubmissionContextProto, error) {
 		ApplicationTags:                         s.Tags,
 		MaxAppAttempts:                          &s.MaxAttempts,
 		KeepContainersAcrossApplicationAttempts: &s.KeepContainers,
-		CancelTokensWhenComplete:                proto.Bool(!s.KeepTokens),
+		CancelTokensWhenComplete:                new(!s.KeepTokens),
 		UnmanagedAm:                             &s.Unmanaged,
 		ApplicationName:                         optional(s.Name),
 		Queue:                                   optional(s.Queue),
@@ -172,11 +172,11 @@ func (s Submission) proto() (*pb.ApplicationSubmissionContextProto, error) {
 		p.Priority = record.Priority(*s.Priority)
 	}
 	if s.AttemptFailureWindow > 0 {
-		p.AttemptFailuresValidityInterval = proto.Int64(s.AttemptFailureWindow.Milliseconds())
+		p.AttemptFailuresValidityInterval = new(s.AttemptFailureWindow.Milliseconds())
 	}
 	if s.Lifetime > 0 {
 		p.ApplicationTimeouts = []*pb.ApplicationTimeoutMapProto{{
-			ApplicationTimeoutType: proto.Int32(timeoutLifetime), Timeout: proto.Int64(int64(s.Lifetime / time.Second)),
+			ApplicationTimeoutType: proto.Int32(timeoutLifetime), Timeout: new(int64(s.Lifetime / time.Second)),
 		}}
 	}
 	if s.Unmanaged {

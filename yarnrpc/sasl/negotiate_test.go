@@ -32,7 +32,7 @@ func (s *script) Receive() (*pb.RpcSaslProto, error) {
 }
 
 func offer(method, mechanism string) *pb.RpcSaslProto_SaslAuth {
-	return &pb.RpcSaslProto_SaslAuth{Method: &method, Mechanism: &mechanism, Protocol: proto.String(""), ServerId: proto.String("default"),
+	return &pb.RpcSaslProto_SaslAuth{Method: &method, Mechanism: &mechanism, Protocol: new(""), ServerId: new("default"),
 		Challenge: []byte(`realm="default",nonce="n",qop="auth",charset=utf-8,algorithm=md5-sess`)}
 }
 
@@ -57,7 +57,7 @@ func TestTrap02_InitiateEchoesTheOfferWithoutItsChallenge(t *testing.T) {
 }
 
 func TestTrap02_SimpleKeepsAbsentFieldsAbsent(t *testing.T) {
-	s := &script{answers: []*pb.RpcSaslProto{negotiation(&pb.RpcSaslProto_SaslAuth{Method: proto.String("SIMPLE"), Mechanism: proto.String("")})}}
+	s := &script{answers: []*pb.RpcSaslProto{negotiation(&pb.RpcSaslProto_SaslAuth{Method: new("SIMPLE"), Mechanism: new("")})}}
 	out, err := Negotiate(s, []Mechanism{Simple{}})
 	if err != nil || out.Method != MethodSimple || out.Layer != nil || len(s.sent) != 2 {
 		t.Fatalf("%+v, %v, sent %v", out, err, s.sent)

@@ -194,18 +194,18 @@ func TestIdentifiers(t *testing.T) {
 	if err != nil || amrm != (AMRM{attempt, -5}) {
 		t.Errorf("AMRM: %+v, %v", amrm, err)
 	}
-	nm, err := make(KindNM, &pb.NMTokenIdentifierProto{AppAttemptId: attemptProto, NodeId: &pb.NodeIdProto{Host: proto.String("n1"), Port: proto.Int32(45454)}, AppSubmitter: proto.String("alice")}).NM()
+	nm, err := make(KindNM, &pb.NMTokenIdentifierProto{AppAttemptId: attemptProto, NodeId: &pb.NodeIdProto{Host: new("n1"), Port: proto.Int32(45454)}, AppSubmitter: new("alice")}).NM()
 	if err != nil || nm != (NM{attempt, yarnid.Node{Host: "n1", Port: 45454}, "alice", -1}) {
 		t.Errorf("NM: %+v, %v", nm, err)
 	}
 	container, err := make(KindContainer, &pb.ContainerTokenIdentifierProto{
-		ContainerId: &pb.ContainerIdProto{AppAttemptId: attemptProto, Id: proto.Int64(1<<40 | 3)}, NmHostAddr: proto.String("n1:45454"),
+		ContainerId: &pb.ContainerIdProto{AppAttemptId: attemptProto, Id: proto.Int64(1<<40 | 3)}, NmHostAddr: new("n1:45454"),
 		Resource: &pb.ResourceProto{Memory: proto.Int64(1024), VirtualCores: proto.Int32(2)}, ExpiryTimeStamp: proto.Int64(1700000000000), RmIdentifier: proto.Int64(9),
 	}).Container()
 	if err != nil || container.ID != (yarnid.Container{Attempt: attempt, ID: 1<<40 | 3}) || container.MemoryMB != 1024 || !container.Expiry.Equal(time.UnixMilli(1700000000000)) || container.RMIdentifier != 9 {
 		t.Errorf("container: %+v, %v", container, err)
 	}
-	client, err := make(KindClientToAM, &pb.ClientToAMTokenIdentifierProto{AppAttemptId: attemptProto, ClientName: proto.String("bob")}).ClientToAM()
+	client, err := make(KindClientToAM, &pb.ClientToAMTokenIdentifierProto{AppAttemptId: attemptProto, ClientName: new("bob")}).ClientToAM()
 	if err != nil || client != (ClientToAM{attempt, "bob"}) {
 		t.Errorf("client: %+v, %v", client, err)
 	}

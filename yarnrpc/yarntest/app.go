@@ -4,8 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
@@ -69,7 +67,7 @@ func (r *RM) StartApplication(keepContainers bool) *App {
 	r.update(func() {
 		app = r.newApp()
 		app.submission = &pb.ApplicationSubmissionContextProto{ApplicationId: record.ApplicationID(app.id),
-			KeepContainersAcrossApplicationAttempts: &keepContainers, ApplicationName: proto.String("test")}
+			KeepContainersAcrossApplicationAttempts: &keepContainers, ApplicationName: new("test")}
 		app.user = "test"
 	})
 	app.NewAttempt()

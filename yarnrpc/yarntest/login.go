@@ -95,11 +95,11 @@ func (p *peer) authenticate(policy Policy) error {
 		return nil
 	}
 	acceptor, users := p.acceptor(policy)
-	offer := &pb.RpcSaslProto_SaslAuth{Method: proto.String("TOKEN"), Mechanism: proto.String("DIGEST-MD5"),
-		Protocol: proto.String(""), ServerId: proto.String("default"), Challenge: acceptor.Challenge()}
+	offer := &pb.RpcSaslProto_SaslAuth{Method: new("TOKEN"), Mechanism: new("DIGEST-MD5"),
+		Protocol: new(""), ServerId: new("default"), Challenge: acceptor.Challenge()}
 	auths := []*pb.RpcSaslProto_SaslAuth{offer}
 	if policy.Simple {
-		auths = append(auths, &pb.RpcSaslProto_SaslAuth{Method: proto.String("SIMPLE"), Mechanism: proto.String("")})
+		auths = append(auths, &pb.RpcSaslProto_SaslAuth{Method: new("SIMPLE"), Mechanism: new("")})
 	}
 	p.reply(&pb.RpcSaslProto{State: pb.RpcSaslProto_NEGOTIATE.Enum(), Auths: auths})
 	if m, err = p.receive(); err != nil {

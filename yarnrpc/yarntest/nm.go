@@ -146,15 +146,15 @@ func (n *NM) grant(app *App, key askKey, ask *pb.ResourceRequestProto) *pb.Conta
 		expiry = time.Now().Add(-time.Second)
 	}
 	identifier := encode(n.rm.t, &pb.ContainerTokenIdentifierProto{
-		ContainerId: record.ContainerID(id), NmHostAddr: proto.String(n.id.String()), AppSubmitter: &app.user, Resource: size.Proto(),
-		ExpiryTimeStamp: proto.Int64(expiry.UnixMilli()), MasterKeyId: proto.Int32(1), RmIdentifier: proto.Int64(n.rm.rmID),
+		ContainerId: record.ContainerID(id), NmHostAddr: new(n.id.String()), AppSubmitter: &app.user, Resource: size.Proto(),
+		ExpiryTimeStamp: new(expiry.UnixMilli()), MasterKeyId: proto.Int32(1), RmIdentifier: new(n.rm.rmID),
 	})
 	// A field that no client knows: a token must be passed on byte by byte.
 	identifier = append(identifier, 0xfa, 0x3f, 0x01, 'x')
 	t := token.Token{Identifier: identifier, Password: n.rm.sign("Container", identifier), Kind: token.KindContainer, Service: n.id.String()}
 	p := &pb.ContainerProto{
-		Id: record.ContainerID(id), NodeId: record.NodeID(n.id), NodeHttpAddress: proto.String(n.id.Host + ":8042"), Resource: size.Proto(),
-		Priority: record.Priority(key.priority), AllocationRequestId: proto.Int64(key.requestID), ContainerToken: t.Proto(),
+		Id: record.ContainerID(id), NodeId: record.NodeID(n.id), NodeHttpAddress: new(n.id.Host + ":8042"), Resource: size.Proto(),
+		Priority: record.Priority(key.priority), AllocationRequestId: new(key.requestID), ContainerToken: t.Proto(),
 	}
 	n.containers[id] = &container{app: app, proto: p, size: size}
 	return p
@@ -215,8 +215,8 @@ func (c *container) status(id yarnid.Container) *pb.ContainerStatusProto {
 	case c.started != nil:
 		state = record.ContainerRunning
 	}
-	return &pb.ContainerStatusProto{ContainerId: record.ContainerID(id), State: proto.Int32(int32(state)),
-		ExitStatus: proto.Int32(int32(exit)), Diagnostics: &c.diag, Capability: c.size.Proto()}
+	return &pb.ContainerStatusProto{ContainerId: record.ContainerID(id), State: new(int32(state)),
+		ExitStatus: new(int32(exit)), Diagnostics: &c.diag, Capability: c.size.Proto()}
 }
 
 // endAttempt ends the containers of an application that a new attempt does not keep, and returns those that it keeps:
@@ -260,6 +260,6 @@ func (n *NM) report() *pb.NodeReportProto {
 
 func (n *NM) reportLocked() *pb.NodeReportProto {
 	used := record.Resource{MemoryMB: n.size.MemoryMB - n.freeMB, VCores: n.size.VCores - n.freeCores}
-	return &pb.NodeReportProto{NodeId: record.NodeID(n.id), RackName: proto.String(rack), NodeState: proto.Int32(int32(cmp.Or(n.state, record.NodeRunning))),
+	return &pb.NodeReportProto{NodeId: record.NodeID(n.id), RackName: new(rack), NodeState: new(int32(cmp.Or(n.state, record.NodeRunning))),
 		Capability: n.size.Proto(), Used: used.Proto()}
 }

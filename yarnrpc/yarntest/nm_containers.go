@@ -98,7 +98,7 @@ func failure(id yarnid.Container, err error) *pb.ContainerExceptionMapProto {
 		class, message = x.Class, x.Message
 	}
 	return &pb.ContainerExceptionMapProto{ContainerId: record.ContainerID(id), Exception: &pb.SerializedExceptionProto{
-		ClassName: &class, Message: &message, Trace: proto.String("at org.example.Server.call(Server.java:1)"),
+		ClassName: &class, Message: &message, Trace: new("at org.example.Server.call(Server.java:1)"),
 	}}
 }
 

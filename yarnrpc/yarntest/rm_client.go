@@ -73,10 +73,10 @@ func (r *RM) report(_ string, req hrpc.Request) (proto.Message, error) {
 func (a *App) proto() *pb.ApplicationReportProto {
 	diag := cmp.Or(a.diag, "N/A")
 	return &pb.ApplicationReportProto{
-		ApplicationId: record.ApplicationID(a.id), User: &a.user, Queue: proto.String(a.submission.GetQueue()),
-		Name: proto.String(a.submission.GetApplicationName()), ApplicationType: proto.String(a.submission.GetApplicationType()),
-		ApplicationTags: a.submission.GetApplicationTags(), YarnApplicationState: proto.Int32(int32(a.state)),
-		FinalApplicationStatus: proto.Int32(int32(a.final)), Diagnostics: &diag, Host: &a.host, RpcPort: &a.port,
+		ApplicationId: record.ApplicationID(a.id), User: &a.user, Queue: new(a.submission.GetQueue()),
+		Name: new(a.submission.GetApplicationName()), ApplicationType: new(a.submission.GetApplicationType()),
+		ApplicationTags: a.submission.GetApplicationTags(), YarnApplicationState: new(int32(a.state)),
+		FinalApplicationStatus: new(int32(a.final)), Diagnostics: &diag, Host: &a.host, RpcPort: &a.port,
 		TrackingUrl: &a.tracking, OriginalTrackingUrl: &a.tracking, Progress: &a.progress,
 		CurrentApplicationAttemptId: record.AttemptID(yarnid.Attempt{App: a.id, Number: a.attempt}),
 	}
@@ -127,7 +127,7 @@ func (r *RM) attempts(_ string, req hrpc.Request) (proto.Message, error) {
 			state = rm.AttemptRunning
 		}
 		resp.ApplicationAttempts = append(resp.ApplicationAttempts, &pb.ApplicationAttemptReportProto{
-			ApplicationAttemptId: record.AttemptID(id), YarnApplicationAttemptState: proto.Int32(int32(state)),
+			ApplicationAttemptId: record.AttemptID(id), YarnApplicationAttemptState: new(int32(state)),
 			AmContainerId: record.ContainerID(yarnid.Container{Attempt: id, ID: 1}),
 		})
 	}

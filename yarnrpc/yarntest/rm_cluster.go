@@ -34,7 +34,7 @@ func (r *RM) clusterMetrics(string, hrpc.Request) (proto.Message, error) {
 		}
 	}
 	return &pb.GetClusterMetricsResponseProto{ClusterMetrics: &pb.YarnClusterMetricsProto{
-		NumNodeManagers: &all, NumActiveNms: proto.Int32(all - lost), NumLostNms: &lost,
+		NumNodeManagers: &all, NumActiveNms: new(all - lost), NumLostNms: &lost,
 	}}, nil
 }
 
@@ -48,11 +48,11 @@ func (r *RM) queueInfo(_ string, req hrpc.Request) (proto.Message, error) {
 		return &pb.GetQueueInfoResponseProto{}, nil
 	}
 	return &pb.GetQueueInfoResponseProto{QueueInfo: &pb.QueueInfoProto{
-		QueueName: proto.String(Queue), Capacity: proto.Float32(1), State: proto.Int32(int32(rm.QueueRunning)),
+		QueueName: new(Queue), Capacity: proto.Float32(1), State: proto.Int32(int32(rm.QueueRunning)),
 	}}, nil
 }
 
 // queueACLs answers getQueueUserAcls: everybody may use the queue.
 func (r *RM) queueACLs(string, hrpc.Request) (proto.Message, error) {
-	return &pb.GetQueueUserAclsInfoResponseProto{QueueUserAcls: []*pb.QueueUserACLInfoProto{{QueueName: proto.String(Queue), UserAcls: []int32{1}}}}, nil
+	return &pb.GetQueueUserAclsInfoResponseProto{QueueUserAcls: []*pb.QueueUserACLInfoProto{{QueueName: new(Queue), UserAcls: []int32{1}}}}, nil
 }

@@ -71,8 +71,8 @@ func (r *RM) heartbeat(app *App, m *pb.AllocateRequestProto) (*pb.AllocateRespon
 	s.responseID = (s.responseID + 1) & 0x7fffffff
 	s.unacked = s.completed // what the last answer delivered is acknowledged by this call
 	resp := &pb.AllocateResponseProto{
-		ResponseId: proto.Int32(s.responseID), CompletedContainerStatuses: s.completed, UpdatedNodes: s.updated, Preempt: s.preempt,
-		ContainersFromPreviousAttempts: s.previous, NumClusterNodes: proto.Int32(int32(len(r.nodes))), Limit: r.max.Proto(),
+		ResponseId: new(s.responseID), CompletedContainerStatuses: s.completed, UpdatedNodes: s.updated, Preempt: s.preempt,
+		ContainersFromPreviousAttempts: s.previous, NumClusterNodes: new(int32(len(r.nodes))), Limit: r.max.Proto(),
 	}
 	s.completed, s.updated, s.preempt, s.previous = nil, nil, nil, nil
 	for _, c := range r.grant(app) {
@@ -125,7 +125,7 @@ func (r *RM) grant(app *App) []*pb.ContainerProto {
 			out = append(out, n.grant(app, key, anywhere))
 			for _, name := range []string{"*", n.id.Host, rack} {
 				if ask := byName[name]; ask.GetNumContainers() > 0 {
-					ask.NumContainers = proto.Int32(ask.GetNumContainers() - 1)
+					ask.NumContainers = new(ask.GetNumContainers() - 1)
 				}
 			}
 		}
@@ -171,7 +171,7 @@ func (r *RM) register(caller string, req hrpc.Request) (proto.Message, error) {
 	if err != nil {
 		return nil, err
 	}
-	resp := &pb.RegisterApplicationMasterResponseProto{MaximumCapability: r.max.Proto(), Queue: proto.String(Queue)}
+	resp := &pb.RegisterApplicationMasterResponseProto{MaximumCapability: r.max.Proto(), Queue: new(Queue)}
 	r.update(func() {
 		if app.sched.registered {
 			err = yarnException("InvalidApplicationMasterRequestException", "Application Master is already registered : %v", app.id)

@@ -29,8 +29,7 @@ func FailureOf(err error) sched.Failure {
 	if why.Reason == plugins.ReasonUnknown && errors.Is(err, fsys.ErrLocked) {
 		why.Reason = job.ReasonRunning
 	}
-	var classed *plugins.Error
-	if errors.As(err, &classed) {
+	if classed, ok := errors.AsType[*plugins.Error](err); ok {
 		why.Hint, why.Advice = classed.Hint, classed.Advice
 	}
 	why.Facts = job.FactsOf(err)

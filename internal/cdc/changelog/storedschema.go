@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -155,9 +156,7 @@ func (p *Part) keepsRowsSince(earlier cdc.TableState, found DDLClassification) b
 		}
 	}
 	harmless := map[string]bool{}
-	for name, isHarmless := range found.Harmless {
-		harmless[name] = isHarmless
-	}
+	maps.Copy(harmless, found.Harmless)
 	for _, name := range found.Dropped {
 		harmless[name] = true
 	}

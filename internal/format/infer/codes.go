@@ -3,6 +3,7 @@ package infer
 import (
 	"bytes"
 	"net/netip"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
@@ -46,10 +47,8 @@ func (c *codes) add(text []byte, origin Origin) {
 		return
 	}
 	known := c.fractions[string(whole)]
-	for _, other := range known {
-		if other == string(fraction) {
-			return
-		}
+	if slices.Contains(known, string(fraction)) {
+		return
 	}
 	if c.fractions == nil {
 		c.fractions = map[string][]string{}

@@ -55,7 +55,7 @@ func newAssembly(b *branch, v *hivetype.Values, chunks *[]*chunk) *assembly {
 // skip leaves out rows.
 func (a *assembler) skip(rows int64) error {
 	for _, c := range a.chunks {
-		for row := int64(0); row < rows; row++ {
+		for range rows {
 			for first := true; ; first = false {
 				repetition, _, more, err := c.peek()
 				if err != nil {

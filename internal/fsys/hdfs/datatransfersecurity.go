@@ -28,7 +28,7 @@ type keys struct {
 // best first.
 func qops(list string) []sasl.QOP {
 	var out []sasl.QOP
-	for _, name := range strings.Split(strings.ToLower(list), ",") {
+	for name := range strings.SplitSeq(strings.ToLower(list), ",") {
 		switch strings.TrimSpace(name) {
 		case "authentication":
 			out = append(out, sasl.QOPAuth)

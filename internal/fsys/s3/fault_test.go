@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
@@ -80,9 +81,7 @@ func edit(change func(r *http.Request, h http.Header, body []byte) []byte) clust
 	return func(w http.ResponseWriter, r *http.Request, store http.Handler) {
 		answer := httptest.NewRecorder()
 		store.ServeHTTP(answer, r)
-		for name, values := range answer.Header() {
-			w.Header()[name] = values
-		}
+		maps.Copy(w.Header(), answer.Header())
 		body := change(r, w.Header(), answer.Body.Bytes())
 		w.WriteHeader(answer.Code)
 		w.Write(body)

@@ -45,8 +45,6 @@ type shared struct {
 
 func (*every) Validate() []plugins.Finding { return nil }
 
-func ints(n int) *int { return &n }
-
 func TestDecodeTypes(t *testing.T) {
 	const native = `{"text": "a", "flag": true, "small": -128, "big": 18446744073709551615, "real": 1.5, "list": ["x", "y"],
 		"numbers": [1, 2.0, 3e2], "map": {"a": "b", "n": 1, "t": true}, "any": [1, {"k": null}], "inner": {"name": "i"},
@@ -57,7 +55,7 @@ func TestDecodeTypes(t *testing.T) {
 	}
 	want := &every{Text: "a", Flag: true, Small: -128, Big: 1<<64 - 1, Real: 1.5, List: []string{"x", "y"}, Numbers: []int{1, 2, 300},
 		Map: map[string]string{"a": "b", "n": "1", "t": "true"}, Any: []any{json.Number("1"), map[string]any{"k": nil}},
-		Inner: inner{"i"}, Inners: []inner{{"j"}}, Ptr: ints(0), Secret: plugins.NewSecret("s"), Wait: Duration(60e9),
+		Inner: inner{"i"}, Inners: []inner{{"j"}}, Ptr: new(0), Secret: plugins.NewSecret("s"), Wait: Duration(60e9),
 		Raw: json.RawMessage(`{"a":[1]}`), shared: shared{"c"}}
 	if diff := cmp.Diff(want, got, cmp.AllowUnexported(every{})); diff != "" {
 		t.Error(diff)
@@ -68,13 +66,13 @@ func TestDecodeTypes(t *testing.T) {
 func TestDecodeLenient(t *testing.T) {
 	const old = `{"text": 3306, "flag": "TRUE", "small": " 7 ", "big": ["9", 10], "real": "0.5", "list": "x", "numbers": ["1"],
 		"inners": {"name": true}, "ptr": "", "secret": 4711, "inner": "", "common": null}`
-	got := &every{Inner: inner{"default"}, Ptr: ints(3)}
+	got := &every{Inner: inner{"default"}, Ptr: new(3)}
 	list := Decode(json.RawMessage(old), got, plugins.DialectFlinkX)
 	if len(list) != 1 || list[0].Severity != plugins.Warn || !strings.Contains(list[0].Text, "only the first of the 2 values") {
 		t.Error(list)
 	}
 	want := &every{Text: "3306", Flag: true, Small: 7, Big: 9, Real: 0.5, List: []string{"x"}, Numbers: []int{1},
-		Inner: inner{"default"}, Inners: []inner{{"true"}}, Ptr: ints(3), Secret: plugins.NewSecret("4711")}
+		Inner: inner{"default"}, Inners: []inner{{"true"}}, Ptr: new(3), Secret: plugins.NewSecret("4711")}
 	if diff := cmp.Diff(want, got, cmp.AllowUnexported(every{})); diff != "" {
 		t.Error(diff)
 	}

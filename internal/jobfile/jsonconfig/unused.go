@@ -56,7 +56,7 @@ func (s Described) isDefault(n *jsontree.Node) bool {
 
 // unmetCondition returns the first condition of the setting that its object does not meet, as the end of a sentence.
 func (d *Decoder) unmetCondition(s Described, object *jsontree.Node, siblings []Described) string {
-	for _, condition := range strings.Fields(s.when) {
+	for condition := range strings.FieldsSeq(s.when) {
 		key, values, _ := strings.Cut(condition, "=")
 		if key == "dialect" && values != string(d.Dialect) {
 			return "in this kind of job"

@@ -37,7 +37,7 @@ var anyDay = lazyregexp.New(job.DayPattern)
 
 // daysIn returns the days in a text, each as yyyyMMdd.
 func daysIn(text string) (days []string) {
-	for _, date := range strings.Fields(job.DatesIn(text)) {
+	for date := range strings.FieldsSeq(job.DatesIn(text)) {
 		if m := anyDay().FindStringSubmatch(date); m != nil {
 			days = append(days, m[1]+m[3]+m[5])
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -33,9 +34,7 @@ func (v *Views) Rows() map[string]int64 {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	got := make(map[string]int64, len(v.rows))
-	for token, n := range v.rows {
-		got[token] = n
-	}
+	maps.Copy(got, v.rows)
 	return got
 }
 

@@ -21,8 +21,7 @@ import (
 // ReportOf returns what the user sees of an error. The Report always has a code.
 func ReportOf(err error) Report {
 	r := Report{Code: codeOf(err), Message: err.Error(), Hint: hintOfServer(err)}
-	var diagnostic diag.Diagnostic
-	if errors.As(err, &diagnostic) {
+	if diagnostic, ok := errors.AsType[diag.Diagnostic](err); ok {
 		r.Hint, r.Advice = diagnostic.Hint, diagnostic.Advice
 	}
 	var login *krb.Error
@@ -195,8 +194,7 @@ var sentinels = []struct {
 
 // codeOfCluster returns the code of an error of yarnrpc, krb or fsys, and "" for others.
 func codeOfCluster(err error) string {
-	var login *krb.Error
-	if errors.As(err, &login) {
+	if login, ok := errors.AsType[*krb.Error](err); ok {
 		if login.Temporary {
 			return ManagerDown
 		}

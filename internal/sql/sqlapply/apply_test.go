@@ -48,7 +48,7 @@ func (t *fakeTable) ConvertRows(_ context.Context, b *plugins.Batch) (rows []int
 }
 
 func (t *fakeTable) LookUp(_ context.Context, keys []string, visit func(string, bool) error) error {
-	for _, key := range strings.Split(t.live+t.softDeleted, "") {
+	for key := range strings.SplitSeq(t.live+t.softDeleted, "") {
 		if strings.Contains(strings.ToLower(strings.Join(keys, "")), key) {
 			if err := visit(key, strings.Contains(t.live, key)); err != nil {
 				return err

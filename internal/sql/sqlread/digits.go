@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -32,12 +33,7 @@ func (r *Reader) MayHaveEffects() bool {
 			texts = append(texts, query)
 		}
 	}
-	for _, text := range texts {
-		if r.Job.Syntax.MayHaveEffects(text) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(texts, r.Job.Syntax.MayHaveEffects)
 }
 
 // CountDigits lets the server find the digits of some decimal columns, in the rows that the run would read. It sends one

@@ -44,8 +44,8 @@ func TestBucketsAndOrderOfEachTypeOfKey(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var rows []string
-			for _, a := range strings.Fields(text) {
-				for _, b := range strings.Fields(text) {
+			for a := range strings.FieldsSeq(text) {
+				for b := range strings.FieldsSeq(text) {
 					rows = append(rows, fmt.Sprintf("[%s,%s,1]", a, b))
 				}
 			}

@@ -2,6 +2,7 @@ package tns
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -30,10 +31,8 @@ func (s *session) refusalOf(statement string) error {
 		return &oraError{933, "SQL command not properly ended"}
 	}
 	if s.ShortNames || s.server.Release.Load() < 12 {
-		for _, word := range name.FindAllString(sql, -1) {
-			if longName.MatchString(word) {
-				return &oraError{972, "identifier is too long"}
-			}
+		if slices.ContainsFunc(name.FindAllString(sql, -1), longName.MatchString) {
+			return &oraError{972, "identifier is too long"}
 		}
 	}
 	if m := caseOfBinds.FindStringSubmatch(sql); m != nil && s.backend.isNational(m[1], m[2]) {

@@ -52,7 +52,7 @@ func TestResultAsJSON(t *testing.T) {
 		}
 	}
 	have := got.Keys(t)
-	for _, key := range strings.Fields(`run_id state exit_code cause duration_ms rows_read rows_written rows_dirty rows_filtered
+	for key := range strings.FieldsSeq(`run_id state exit_code cause duration_ms rows_read rows_written rows_dirty rows_filtered
 		bytes_read bytes_written splits attempts am_attempts guarantee verify outputs application_id tracking_url`) {
 		if !slices.Contains(have, key) {
 			t.Errorf("no key %s", key)

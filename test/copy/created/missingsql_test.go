@@ -45,7 +45,7 @@ func TestFileOfSQLHasEachMissingObject(t *testing.T) {
 			"CREATE VIEW v AS SELECT 78 AS n, 'a\nDROP TABLE t' AS text", "CREATE INDEX many ON t (n)").Exec(more[source.Plugin]...)
 		file := missingSQL(source, target)
 		wantTexts(t, file, "views: v\n-- -- reason: weft does not translate", "indexes: t.many\n-- -- reason: the job does not ask for it: --with indexes")
-		for _, number := range strings.Fields("71 72 73 74 75 76 77 78") {
+		for number := range strings.FieldsSeq("71 72 73 74 75 76 77 78") {
 			if !regexp.MustCompile(`\b` + number + `\b`).MatchString(file) {
 				t.Errorf("the file lacks the definition with %s:\n%s", number, file)
 			}

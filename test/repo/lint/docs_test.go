@@ -29,7 +29,7 @@ var banned = []string{"util", "utils", "common", "base", "types", "manager", "he
 
 func TestNames(t *testing.T) {
 	for _, f := range parsed(t) {
-		for _, part := range strings.Split(strings.TrimSuffix(strings.TrimSuffix(f.Path, ".go"), "_test"), "/") {
+		for part := range strings.SplitSeq(strings.TrimSuffix(strings.TrimSuffix(f.Path, ".go"), "_test"), "/") {
 			for _, word := range banned {
 				if part == word {
 					t.Errorf("%s: the name %q says nothing", f.Path, word)

@@ -24,7 +24,6 @@ import (
 	"github.com/bufbuild/protocompile/protoutil"
 	"google.golang.org/protobuf/cmd/protoc-gen-go/internal_gengo"
 	"google.golang.org/protobuf/compiler/protogen"
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/descriptorpb"
 	"google.golang.org/protobuf/types/pluginpb"
 )
@@ -92,7 +91,7 @@ func compile(sources []string) (linker.Files, error) {
 
 // generate speaks to protoc-gen-go in its plugin protocol, in process.
 func generate(files linker.Files) ([]*pluginpb.CodeGeneratorResponse_File, error) {
-	req := &pluginpb.CodeGeneratorRequest{Parameter: proto.String("paths=source_relative")}
+	req := &pluginpb.CodeGeneratorRequest{Parameter: new("paths=source_relative")}
 	seen := map[string]bool{}
 	for _, f := range files {
 		req.FileToGenerate = append(req.FileToGenerate, f.Path())
