@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,6 +13,9 @@ import (
 
 // pythonLimit bounds the installation of the packages of a Python environment.
 const pythonLimit = 15 * time.Minute
+
+// pythonProgram has the version of the file .python-version. PyIceberg and thrift have no build for Python 3.15 yet.
+const pythonProgram = "python3.14"
 
 // Python returns the interpreter of a cached virtual environment. requirements must list every package with its
 // version. pip uses its configured index.
@@ -34,11 +38,12 @@ func pythonWith(ctx context.Context, list []byte) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if err := install(ctx, cache, tool{"python3", "python3-venv"}); err != nil {
-		return "", err
+	python := tool{program: pythonProgram}.find()
+	if python == "" {
+		return "", errors.New("the tests install their Python packages with " + pythonProgram + ": put that program into PATH")
 	}
-	dir, err := cachedFolder(ctx, cache, "python-"+shortHash(string(list)), pythonLimit, func(ctx context.Context, dir string) error {
-		if _, err := commandOutput(ctx, dir, os.Environ(), "python3", "-m", "venv", dir); err != nil {
+	dir, err := cachedFolder(ctx, cache, "python-"+shortHash(pythonProgram+string(list)), pythonLimit, func(ctx context.Context, dir string) error {
+		if _, err := commandOutput(ctx, dir, os.Environ(), python, "-m", "venv", dir); err != nil {
 			return err
 		}
 		if err := os.WriteFile(filepath.Join(dir, "requirements.txt"), list, 0o644); err != nil {

@@ -165,7 +165,7 @@ func (p plan) printLeftOut(out io.Writer) {
 // prepare says what the machine lacks before any test starts. It fetches what the short tests need, if they have servers.
 func (p plan) prepare(ctx context.Context, out io.Writer) error {
 	if slices.ContainsFunc(p.long, suite.needsTag) {
-		for _, name := range []string{"micromamba", "python3", "npm"} {
+		for _, name := range []string{"micromamba", "python3.14", "npm"} {
 			if _, err := exec.LookPath(name); err != nil {
 				fmt.Fprintf(out, "%s is not in PATH. Some long suites need it; see docs/internals/testing.md.\n", name)
 			}
