@@ -31,7 +31,6 @@ type bridge struct {
 	rpc    yarnrpc.Caller
 	ctx    context.Context // ends with Close; the library has no contexts
 	cancel context.CancelFunc
-	setup  int          // frames of the connection set-up seen so far
 	answer bytes.Buffer // unread part of the response
 
 	// failed is the error of the last forwarded call, or nil. The library's lease renewals do not
@@ -51,8 +50,7 @@ func newBridge(rpc yarnrpc.Caller) *bridge {
 
 // Write takes one frame, makes the call and waits for its answer.
 func (b *bridge) Write(p []byte) (int, error) {
-	if b.setup < 2 { // the preamble, the connection context
-		b.setup++
+	if bytes.HasPrefix(p, []byte("hrpc")) { // the preamble and the connection context; no frame is so long that it begins like this
 		return len(p), nil
 	}
 	b.answer.Reset()

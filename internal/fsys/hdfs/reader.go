@@ -77,24 +77,20 @@ func (f *FS) openOn(ctx context.Context, l *readClient, name string) (*readFile,
 // that, and equal to id unless id is 0. A path by inode would be safer, but a federation router sends
 // it to an arbitrary name service. The status has the length that the reader knows.
 func (l *readClient) open(name string, id uint64) (r io.ReadSeekCloser, after nn.Status, err error) {
-	file, err := l.client.Open(name)
-	if err != nil {
-		return nil, after, l.bridge.cause(err)
+	names := nn.NewWith(l.bridge.rpc)
+	file, before, err := l.openInLibrary(name)
+	isErasureCoded := errors.Is(err, lib.ErrErasureCoded)
+	if isErasureCoded {
+		before, err = names.Stat(l.bridge.ctx, name)
 	}
-	before, ok := file.Stat().Sys().(*lib.FileStatus)
 	switch {
-	case !ok:
-		return nil, after, fmt.Errorf("status is a %T", file.Stat().Sys())
-	case file.Stat().IsDir():
-		return nil, after, fsys.ErrIsDir
-	case id != 0 && before.GetFileId() != id:
-		return nil, after, errReplaced
-	}
-	size, names := file.Stat().Size(), nn.NewWith(l.bridge.rpc)
-	if before.GetEcPolicy() == nil {
-		r, err = file, l.bridge.locate(name, size)
-	} else {
-		r, err = openStriped(l.bridge.ctx, names, name, size, l.readBlock)
+	case err != nil:
+	case id != 0 && before.FileID != id:
+		err = errReplaced
+	case isErasureCoded:
+		r, err = openStriped(l.bridge.ctx, names, name, before.Length, l.readBlock)
+	default:
+		r, err = file, l.bridge.locate(name, before.Length)
 	}
 	if err != nil {
 		return nil, after, err
@@ -102,11 +98,27 @@ func (l *readClient) open(name string, id uint64) (r io.ReadSeekCloser, after nn
 	if after, err = names.Stat(l.bridge.ctx, name); err != nil {
 		return nil, after, err
 	}
-	if after.FileID != before.GetFileId() {
+	if after.FileID != before.FileID {
 		return nil, after, errReplaced
 	}
-	after.Length = size
+	after.Length = before.Length
 	return r, after, nil
+}
+
+// openInLibrary opens a replicated file. The status has only its id and its length.
+func (l *readClient) openInLibrary(name string) (*lib.FileReader, nn.Status, error) {
+	file, err := l.client.Open(name)
+	if err != nil {
+		return nil, nn.Status{}, l.bridge.cause(err)
+	}
+	status, ok := file.Stat().Sys().(*lib.FileStatus)
+	switch {
+	case !ok:
+		return nil, nn.Status{}, fmt.Errorf("status is a %T", file.Stat().Sys())
+	case file.Stat().IsDir():
+		return nil, nn.Status{}, fsys.ErrIsDir
+	}
+	return file, nn.Status{FileID: status.GetFileId(), Length: file.Stat().Size()}, nil
 }
 
 var errReplaced = errors.New("another file has taken its name meanwhile")
@@ -191,8 +203,7 @@ func (r *readFile) readAt(p []byte, off int64) (int, error) {
 }
 
 // readOnce seeks to off and reads. Each seek goes to the end of the file first, which closes the
-// connection. Otherwise the library compares a file offset with a block offset, and may return
-// bytes of the wrong block.
+// connection. So the read does not depend on how the library skips bytes in an open block.
 func (r *readFile) readOnce(p []byte, off int64) (int, error) {
 	if r.at != off {
 		if _, err := r.r.Seek(0, io.SeekEnd); err != nil {
