@@ -3,7 +3,9 @@ package plugins
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 // MaxRawValueBytes limits the size of one value in RawOf, before JSON escaping. It keeps
@@ -50,14 +52,26 @@ func textOf(v *Vector, i, scale int) []byte {
 	return AppendText(nil, v, i, scale)
 }
 
+// appendJSONText appends a JSON string. A byte that is no UTF-8 becomes the escape \ufffd, where encoding/json would write that
+// character itself. So a reader can tell the two apart, and a list has the same text as in earlier releases.
 func appendJSONText(dst []byte, s string) []byte {
+	dst = append(dst, '"')
+	from := 0
+	for at, r := range s {
+		if r == utf8.RuneError && !strings.HasPrefix(s[at:], "\uFFFD") {
+			dst, from = append(appendEscaped(dst, s[from:at]), `\ufffd`...), at+1
+		}
+	}
+	return append(appendEscaped(dst, s[from:]), '"')
+}
+
+// appendEscaped appends a JSON string without its quotes.
+func appendEscaped(dst []byte, s string) []byte {
 	text := bytes.NewBuffer(dst)
 	encoder := json.NewEncoder(text)
-	encoder.SetEscapeHTML(false)              // people read it
-	if err := encoder.Encode(s); err != nil { // cannot be: a string always has a JSON form
-		return append(dst, `""`...)
-	}
-	return bytes.TrimSuffix(text.Bytes(), []byte("\n"))
+	encoder.SetEscapeHTML(false) // people read it
+	_ = encoder.Encode(s)        // a string always has a JSON form
+	return slices.Delete(bytes.TrimSuffix(text.Bytes(), []byte("\"\n")), len(dst), len(dst)+1)
 }
 
 // CutRaw shortens a text to MaxRawValueBytes and says so.
