@@ -121,9 +121,12 @@ type Database interface {
 // maxUnpackedBytes limits what a damaged text can make Unpack allocate.
 const maxUnpackedBytes = 64 << 20
 
+// compressionLevel is the lowest one that shortens small texts too. A packed text must fit into the names of a few files.
+const compressionLevel = 7
+
 // compressors are reused, because each has about a megabyte.
 var compressors = sync.Pool{New: func() any {
-	w, _ := flate.NewWriter(nil, flate.BestSpeed) // the level is valid
+	w, _ := flate.NewWriter(nil, compressionLevel) // the level is valid
 	return w
 }}
 
