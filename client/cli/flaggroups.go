@@ -50,7 +50,7 @@ func groupedFlagsText(flags *pflag.FlagSet) string {
 			}
 		}
 		if group.HasAvailableFlags() {
-			fmt.Fprintf(&b, "\n%s:\n%s", title, group.FlagUsages())
+			fmt.Fprintf(&b, "\n%s:\n%s", title, withPlainSwitches(group).FlagUsages())
 		}
 		grouped = append(grouped, names...)
 	}
@@ -65,4 +65,17 @@ func groupedFlagsText(flags *pflag.FlagSet) string {
 	})
 	writeGroup(otherFlags, others)
 	return b.String()
+}
+
+// plainSwitch hides from pflag that a value is a switch.
+type plainSwitch struct{ pflag.Value }
+
+// withPlainSwitches changes flags so that the help shows a switch as --append. pflag would print --append[=true|false].
+func withPlainSwitches(flags *pflag.FlagSet) *pflag.FlagSet {
+	flags.VisitAll(func(flag *pflag.Flag) {
+		if flag.Value.Type() == "bool" {
+			flag.Value = plainSwitch{flag.Value}
+		}
+	})
+	return flags
 }

@@ -62,6 +62,12 @@ weft help explains an error code, such as E3006, and these topics:
 		return flagUsage(cmd, err)
 	})
 	root.SetUsageTemplate(root.UsageTemplate() + exitTable())
+	usualHelp := root.HelpFunc()
+	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		withPlainSwitches(cmd.LocalFlags())
+		withPlainSwitches(cmd.InheritedFlags())
+		usualHelp(cmd, args)
+	})
 	root.AddGroup(&cobra.Group{ID: groupLook, Title: "Look at data:"}, &cobra.Group{ID: groupJob, Title: "Jobs:"}, &cobra.Group{ID: groupRun, Title: "Runs:"})
 	root.AddCommand(
 		newLsCommand(e),

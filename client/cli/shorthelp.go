@@ -85,7 +85,7 @@ func shortHelp(cmd *cobra.Command) string {
 	add("Usage", "  "+cmd.UseLine())
 	add("Examples", strings.Join(examples, "\n"))
 	add("Commands", commandLines(slices.DeleteFunc(slices.Clone(cmd.Commands()), func(c *cobra.Command) bool { return !c.IsAvailableCommand() })))
-	add("Flags", shortFlags(cmd, name).FlagUsagesWrapped(shortHelpWidth))
+	add("Flags", withPlainSwitches(shortFlags(cmd, name)).FlagUsagesWrapped(shortHelpWidth))
 	return strings.Join(append(parts, cmd.CommandPath()+" --help shows the details, all flags and the exit codes.\n"), "\n")
 }
 
