@@ -39,10 +39,11 @@ var daySpellings = []func(time.Time) string{
 }
 
 func TestFolderOfTheDayKeepsItsPosition(t *testing.T) {
+	now := time.Now() // one spelling has the seconds
 	for _, spell := range daySpellings {
 		for name, job := range map[string]settings{"plain": {}, "named": {PositionName: "p"}, "replaced": {Empties: true}, "one of many": {isTable: true}} {
 			ago := func(days int) settings {
-				job.day = spell(time.Now().AddDate(0, 0, -days))
+				job.day = spell(now.AddDate(0, 0, -days))
 				job.Target = exportFolder + job.day
 				return job
 			}
