@@ -138,9 +138,14 @@ func jsonOf(value any) string {
 	return string(data)
 }
 
-// writeRecords writes an Avro file whose header has the declared schema, and returns its size.
+// writeRecords writes an Avro file whose header has the declared schema, and returns its size. The records have the values
+// of the stored schema, which lacks the logical types.
 func (t *table) writeRecords(ctx context.Context, location string, stored, declared, notes object, records []object) (int64, error) {
-	schema, err := avro.Parse(jsonOf(stored))
+	encoding, err := avro.Parse(jsonOf(stored))
+	if err != nil {
+		return 0, err
+	}
+	schema, err := avro.Parse(jsonOf(declared))
 	if err != nil {
 		return 0, err
 	}
@@ -149,9 +154,12 @@ func (t *table) writeRecords(ctx context.Context, location string, stored, decla
 		header[key] = fmt.Append(nil, value)
 	}
 	var file bytes.Buffer // PyIceberg needs a header that names a codec
-	out, err := ocf.NewWriter(&file, schema, ocf.WithSchema(jsonOf(declared)), ocf.WithMetadata(header), ocf.WithCodec(ocf.DeflateCodec(flate.BestSpeed)))
+	out, err := ocf.NewWriter(&file, schema, ocf.WithMetadata(header), ocf.WithCodec(ocf.DeflateCodec(flate.BestSpeed)))
+	var record []byte
 	for i := 0; i < len(records) && err == nil; i++ {
-		err = out.Encode(records[i])
+		if record, err = encoding.AppendEncode(record[:0], records[i]); err == nil {
+			_, err = out.Write(record)
+		}
 	}
 	if err == nil {
 		err = out.Close()
