@@ -55,6 +55,7 @@ func compareAPI(t *testing.T, release string) {
 			t.Fatalf("apidiff printed %q", line)
 		}
 		name, before, after := change[1], change[2], change[3]
+		before = strings.ReplaceAll(before, "encoding/json.RawMessage", "encoding/json/jsontext.Value") // an alias since Go 1.27
 		if before != "" && internalPackage.ReplaceAllString(before, "") == internalPackage.ReplaceAllString(after, "") {
 			continue // an internal type has only moved
 		}
