@@ -99,7 +99,7 @@ func TestDiagnoseWaiting(t *testing.T) {
 		"": "",
 		"[Thu Dec 17 07:15:58 +0000 2026] Application is Activated, waiting for resources to be assigned for AM.  Details : AM Partition = <DEFAULT_PARTITION> ; Queue's Absolute capacity = 30.000002 % ; ": "Application is Activated, waiting for resources to be assigned for AM",
 		"[Thu Dec 17 07:15:58 +0000 2026] Application is added to the scheduler and is not yet activated. Queue's AM resource limit exceeded.  Details : AM Partition = x; ":                                 "Application is added to the scheduler and is not yet activated. Queue's AM resource limit exceeded",
-		"AM container is launched, waiting for AM container to Register with RM":                                                                                                                             "AM container is launched, waiting for AM container to Register with RM",
+		"AM container is launched, waiting for AM container to Register with RM": "AM container is launched, waiting for AM container to Register with RM",
 	} {
 		if got := DiagnoseWaiting(text); got != want {
 			t.Errorf("%q\n got %q\nwant %q", text, got, want)

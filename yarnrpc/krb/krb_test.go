@@ -150,7 +150,7 @@ RULE:[1:$1@$0](a.*@OTHER)s/a(.)/$1/g DEFAULT`
 		{hadoop, "Bob@PARTNER.COM", "bob"},
 		{hadoop, "alice@TEST.LOCAL", "alice"},
 		{`RULE:[1:$1@$0](.*@\QAD.CORP\E$)s/@\QAD.CORP\E$//`, "carol@AD.CORP", "carol"}, // as Cloudera Manager writes it
-		{hadoop, "abac@OTHER", ""},                                                     // "bc@OTHER" is no short name
+		{hadoop, "abac@OTHER", ""}, // "bc@OTHER" is no short name
 	} {
 		r, err := ParseRules(tt.rules, "TEST.LOCAL")
 		if err != nil {

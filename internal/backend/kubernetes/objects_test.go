@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
@@ -89,7 +90,7 @@ func TestAnyRunIDGivesValidNames(t *testing.T) {
 		name := b.launch.Job
 		problems := validation.IsDNS1123Label(workerName(name, 999_999))
 		for _, value := range b.launch.labels(roleWorker) {
-			problems = append(problems, validation.IsValidLabelValue(value)...)
+			problems = append(problems, content.IsLabelValue(value)...)
 		}
 		if len(problems) > 0 || seen[name] || !jobNameExpr().MatchString(name) || jobOfPod(name+"-x7k2q") != name || jobOfPod(workerName(name, 12)) != name {
 			t.Errorf("%q gives %s: %v", text, name, problems)

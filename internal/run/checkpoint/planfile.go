@@ -60,7 +60,7 @@ func PackSplits(splits []plugins.Split) (*Splits, error) {
 func (s *Splits) add(line []byte, rows int64) {
 	s.rows, s.tail, s.bytes = append(s.rows, rows), append(append(s.tail, line...), '\n'), s.bytes+len(line)+1
 	if len(s.tail) >= groupBytes {
-		s.buffer = s2.Encode(s.buffer[:cap(s.buffer)], s.tail)
+		s.buffer = s2.EncodeSnappy(s.buffer[:cap(s.buffer)], s.tail)
 		s.groups, s.tail = append(s.groups, splitGroup{end: len(s.rows), lines: slices.Clone(s.buffer)}), s.tail[:0]
 	}
 }

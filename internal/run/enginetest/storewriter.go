@@ -120,6 +120,7 @@ func (w *storeWriter) TargetInfo() plugins.TargetInfo {
 	if w.store.Kind == Transactional {
 		sync.WithoutKey, sync.IsAtomic = plugins.SyncReplace, true
 	}
+	//nolint:staticcheck // the engine must also derive the delivery of a plugin of 0.7.0
 	return plugins.TargetInfo{Target: plugins.Target{Name: w.table}, WritesAtOnce: !sync.IsAtomic, Sync: sync, SchemaChanges: w.changes,
 		Removal: plugins.Removal{Extent: plugins.RemovesAll, Key: "mode"},
 		FindRows: func(ctx context.Context) (string, error) {
