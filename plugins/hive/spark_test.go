@@ -19,6 +19,8 @@ import (
 func (w *world) spark(statements ...string) (results [][]string) {
 	python, err := cluster.Python(w.t.Context(), "testdata/spark.txt")
 	must(w.t, err)
+	javaHome, err := cluster.JavaHome(w.t.Context())
+	must(w.t, err)
 	script, err := filepath.Abs("testdata/spark.py")
 	must(w.t, err)
 	list, err := json.Marshal(append([]string{"USE " + w.database}, statements...))
@@ -26,7 +28,8 @@ func (w *world) spark(statements ...string) (results [][]string) {
 	var stderr strings.Builder
 	cmd := exec.CommandContext(w.t.Context(), python, script, w.hive.MetastoreURI(), cluster.HiveZone, string(list))
 	cmd.Dir, cmd.Stderr = w.t.TempDir(), &stderr
-	cmd.Env = append(os.Environ(), "TZ="+cluster.HiveZone, "SPARK_LOCAL_IP=127.0.0.1", "PYSPARK_PYTHON="+python, "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1")
+	cmd.Env = append(os.Environ(), "TZ="+cluster.HiveZone, "SPARK_LOCAL_IP=127.0.0.1", "PYSPARK_PYTHON="+python,
+		"JAVA_HOME="+javaHome, "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1")
 	out, err := cmd.Output()
 	if err != nil {
 		w.t.Fatalf("Spark: %v\n%s", err, stderr.String())

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strconv"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // Hadoop 3.4 calls security-manager methods that JDK 24 removed, and is compiled for 8.
@@ -39,6 +41,16 @@ func quickStartFlags() []string {
 }
 
 var javaVersion = regexp.MustCompile(`version "(\d+)`)
+
+// JavaHome returns the JAVA_HOME for a program with the libraries of Hadoop, such as Spark. The java in PATH may be too new.
+func JavaHome(ctx context.Context) (string, error) {
+	cache, err := testenv.CacheDir()
+	if err != nil {
+		return "", err
+	}
+	j, err := findJVM(ctx, cache)
+	return j.home, err
+}
 
 // findJVM prefers Debian's JDK 17, then a java in PATH that Hadoop supports. If there is neither, it installs JDK 17.
 func findJVM(ctx context.Context, cache string) (jvm, error) {

@@ -62,7 +62,9 @@ func TestPeers(t *testing.T) {
 	t.Run("spark", func(t *testing.T) {
 		python, err := cluster.Python(t.Context(), sparkPackages)
 		must(t, err)
-		exchangeFiles(t, []string{python, "-c", pythonSource, "spark"}, "UTC", sparkExchanges())
+		javaHome, err := cluster.JavaHome(t.Context())
+		must(t, err)
+		exchangeFiles(t, []string{"env", "JAVA_HOME=" + javaHome, python, "-c", pythonSource, "spark"}, "UTC", sparkExchanges())
 	})
 }
 
