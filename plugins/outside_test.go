@@ -28,7 +28,7 @@ func TestOutsideProgramCompiles(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			write("go.mod", "module example.com/outside\n\ngo 1.26.0\n\nrequire MODULE v0.0.0\n\nreplace MODULE => ROOT\n")
+			write("go.mod", "module example.com/outside\n\ngo 1.27.0\n\nrequire MODULE v0.0.0\n\nreplace MODULE => ROOT\n")
 			write("go.sum", string(sums)) // without it, the go command asks the checksum database on the internet
 			write("main.go", `package main
 

@@ -12,7 +12,7 @@ import (
 func sampleProgram(t *testing.T) string {
 	t.Helper()
 	files := map[string]string{
-		"go.mod":        "module example.com/program\ngo 1.26\n",
+		"go.mod":        "module example.com/program\ngo 1.27\n",
 		"main.go":       "package main\nimport _ \"example.com/used/a/b\"\nfunc main() {}\n",
 		"main_arm64.go": "package main\nimport _ \"example.com/arm\"\n",
 		"main_test.go":  "package main\nimport _ \"example.com/tested\"\n",
@@ -29,7 +29,7 @@ func sampleProgram(t *testing.T) string {
 		"tested/tested.go":    "package tested\n",
 	}
 	for _, name := range []string{"used", "arm", "tested"} {
-		files[name+"/go.mod"] = "module example.com/" + name + "\ngo 1.26\n"
+		files[name+"/go.mod"] = "module example.com/" + name + "\ngo 1.27\n"
 		files["go.mod"] += "require example.com/" + name + " v1.2.3\nreplace example.com/" + name + " => ./" + name + "\n"
 	}
 	dir := t.TempDir()

@@ -25,7 +25,7 @@ func newModule(t *testing.T, files map[string]string) *module {
 	testenv.Need(t, "git")
 	m := &module{t, t.TempDir()}
 	m.git("init", "-q")
-	m.write("go.mod", "module example.com/m\n\ngo 1.26\n")
+	m.write("go.mod", "module example.com/m\n\ngo 1.27\n")
 	for name, text := range files {
 		m.write(name, text)
 	}
