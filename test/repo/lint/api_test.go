@@ -24,6 +24,8 @@ var (
 	// internalPackage is the import path of an internal package, which no other module can write. The types of
 	// plugins/cdc were internal in these releases.
 	internalPackage = regexp.MustCompile(`internal/[a-z/]+|plugins/cdc`)
+	// withoutAlias spells out a type that has become an alias in Go 1.27. The releases were recorded with an older Go.
+	withoutAlias = strings.NewReplacer("encoding/json.RawMessage", "encoding/json/jsontext.Value")
 )
 
 // Programs that were written against the newest release still compile.
@@ -54,8 +56,7 @@ func compareAPI(t *testing.T, release string) {
 		if change == nil {
 			t.Fatalf("apidiff printed %q", line)
 		}
-		name, before, after := change[1], change[2], change[3]
-		before = strings.ReplaceAll(before, "encoding/json.RawMessage", "encoding/json/jsontext.Value") // an alias since Go 1.27
+		name, before, after := change[1], withoutAlias.Replace(change[2]), withoutAlias.Replace(change[3])
 		if before != "" && internalPackage.ReplaceAllString(before, "") == internalPackage.ReplaceAllString(after, "") {
 			continue // an internal type has only moved
 		}
