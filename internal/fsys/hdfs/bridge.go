@@ -32,6 +32,8 @@ type bridge struct {
 	ctx    context.Context // ends with Close; the library has no contexts
 	cancel context.CancelFunc
 	answer bytes.Buffer // unread part of the response
+	// isSetUp says that the connection context has arrived.
+	isSetUp bool
 
 	// failed is the error of the last forwarded call, or nil. The library's lease renewals do not
 	// change it.
@@ -42,6 +44,9 @@ type bridge struct {
 
 var _ net.Conn = (*bridge)(nil)
 
+// preambleBytes is the length of "hrpc" with the version, the service class and the kind of login.
+const preambleBytes = 7
+
 // newBridge returns a bridge whose calls end when Close is called.
 func newBridge(rpc yarnrpc.Caller) *bridge {
 	ctx, cancel := context.WithCancel(context.Background())
@@ -50,7 +55,8 @@ func newBridge(rpc yarnrpc.Caller) *bridge {
 
 // Write takes one frame, makes the call and waits for its answer.
 func (b *bridge) Write(p []byte) (int, error) {
-	if bytes.HasPrefix(p, []byte("hrpc")) { // the preamble and the connection context; no frame is so long that it begins like this
+	if !b.isSetUp { // the library writes the preamble and the connection context one after the other, or both at once
+		b.isSetUp = len(p) != preambleBytes
 		return len(p), nil
 	}
 	b.answer.Reset()
