@@ -64,7 +64,7 @@ func TestPeers(t *testing.T) {
 		must(t, err)
 		javaHome, err := cluster.JavaHome(t.Context())
 		must(t, err)
-		exchangeFiles(t, []string{"env", "JAVA_HOME=" + javaHome, python, "-c", pythonSource, "spark"}, "UTC", sparkExchanges())
+		exchangeFiles(t, []string{"env", "JAVA_HOME=" + javaHome, "PYSPARK_PYTHON=" + python, python, "-c", pythonSource, "spark"}, "UTC", sparkExchanges())
 	})
 }
 
