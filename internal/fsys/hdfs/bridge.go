@@ -44,9 +44,6 @@ type bridge struct {
 
 var _ net.Conn = (*bridge)(nil)
 
-// preambleBytes is the length of "hrpc" with the version, the service class and the kind of login.
-const preambleBytes = 7
-
 // newBridge returns a bridge whose calls end when Close is called.
 func newBridge(rpc yarnrpc.Caller) *bridge {
 	ctx, cancel := context.WithCancel(context.Background())
@@ -56,7 +53,7 @@ func newBridge(rpc yarnrpc.Caller) *bridge {
 // Write takes one frame, makes the call and waits for its answer.
 func (b *bridge) Write(p []byte) (int, error) {
 	if !b.isSetUp { // the library writes the preamble and the connection context one after the other, or both at once
-		b.isSetUp = len(p) != preambleBytes
+		b.isSetUp = len(p) != hrpc.PreambleBytes
 		return len(p), nil
 	}
 	b.answer.Reset()
