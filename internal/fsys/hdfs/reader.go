@@ -203,7 +203,8 @@ func (r *readFile) readAt(p []byte, off int64) (int, error) {
 }
 
 // readOnce seeks to off and reads. Each seek goes to the end of the file first, which closes the
-// connection. So the read does not depend on how the library skips bytes in an open block.
+// connection. Otherwise the library compares a file offset with a block offset, and may return
+// bytes of the wrong block.
 func (r *readFile) readOnce(p []byte, off int64) (int, error) {
 	if r.at != off {
 		if _, err := r.r.Seek(0, io.SeekEnd); err != nil {
