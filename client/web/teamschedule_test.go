@@ -71,6 +71,8 @@ func TestScheduleFollowsItsJobFile(t *testing.T) {
 
 	u.writeJob("a.json", d.job(d.daily(), "orders", "stage", ""))
 	u.await("/job/schedule?file=a.json", d.at, "schedule-in-file").lacks("remove-schedule")
+	// The server stores a schedule before it tells the scheduler, which the page of the job asks. The API waits for both steps.
+	api.call("GET /schedules/a.json", "", 200, d.at, `"in_file":true`)
 	u.get("/job?file=a.json").want(200, "run-now", "start-back-fill").lacks("set-schedule")
 	api.call("PUT /schedules/a.json", `{"at": "@daily", "zone": "UTC"}`, 400, "has its own schedule")
 	api.call("POST /schedules/a.json/remove", "", 400, "has its own schedule")
@@ -90,7 +92,8 @@ func TestScheduleFollowsItsJobFile(t *testing.T) {
 	failOn(t, os.Remove(path))
 	api.call("GET /schedules/a.json", "", 200, d.at)
 
-	u.writeJob("a.json", d.job(`, "at": "@hourly", "zone": "UTC"`, "orders", "stage", ""))
+	hourly := time.Now().UTC().Add(30 * time.Minute).Format("4 * * * *") // no planned time comes during the test
+	u.writeJob("a.json", d.job(`, "at": "`+hourly+`", "zone": "UTC"`, "orders", "stage", ""))
 	api.call("POST /schedules/a.json/run", "", 200)
 	u.awaitRuns("a.json", scheduler.Failed)
 	api.call("GET /schedules/a.json", "", 200, "would be doubled")
