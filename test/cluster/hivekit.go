@@ -91,17 +91,7 @@ const java8Package = "openjdk=8.0.472"
 
 // java8 returns a Java 8 in the cache.
 func java8(ctx context.Context, cache string) (jvm, error) {
-	dir, err := cachedFolder(ctx, cache, "java-"+shortHash(java8Package), 3*fetchLimit, func(ctx context.Context, dir string) error {
-		micromamba := tool{program: "micromamba"}.find()
-		if micromamba == "" {
-			return errors.New("the tests with old servers fetch Java 8 with micromamba: put that program into PATH")
-		}
-		return retryDownload(ctx, func(ctx context.Context) error {
-			_, err := commandOutput(ctx, dir, os.Environ(), micromamba, "create", "-y", "-q", "-p", filepath.Join(dir, "jdk"), "-c", "conda-forge", java8Package)
-			return err
-		})
-	})
-	home := filepath.Join(dir, "jdk")
+	home, err := condaFolder(ctx, cache, java8Package)
 	return jvm{home: home, java: filepath.Join(home, "bin", "java"), isJava8: true}, err
 }
 
