@@ -80,6 +80,33 @@ func TestJoinedAndCutFiles(t *testing.T) {
 	}
 }
 
+// The frames are from the command lz4 1.9.4, the legacy one with its flag -l.
+func TestOtherFramesOfTheLZ4Command(t *testing.T) {
+	const (
+		legacy    = "\x02\x21\x4c\x18\x07\x00\x00\x00\x60first\n"
+		skippable = "\x5a\x2a\x4d\x18\x02\x00\x00\x00ab"
+		usual     = "\x04\x22\x4d\x18\x64\x40\xa7\x07\x00\x00\x80second\n\x00\x00\x00\x00\x8a\x00\x6d\xde"
+	)
+	read := func(file string) ([]byte, error) {
+		text, err := Open(strings.NewReader(file), Options{Codec: LZ4})
+		if err != nil {
+			return nil, err
+		}
+		return io.ReadAll(text)
+	}
+	for file, want := range map[string]string{legacy: "first\n", legacy + legacy: "first\nfirst\n", legacy + usual: "first\nsecond\n",
+		skippable + usual: "second\n"} {
+		if got, err := read(file); err != nil || string(got) != want {
+			t.Errorf("%q gives %q, %v", file, got, err)
+		}
+		for lost := 1; lost <= 10; lost++ {
+			if got, err := read(file[:len(file)-lost]); err == nil {
+				t.Errorf("%q without its last %d bytes gives %q", file, lost, got)
+			}
+		}
+	}
+}
+
 // Tapes and dd fill the last block of a file with zero bytes. Data after them must not be dropped silently.
 func TestGzipPaddedWithZeros(t *testing.T) {
 	member := string(compressed(t, Gzip, "row\n"))

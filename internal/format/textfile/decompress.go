@@ -22,6 +22,14 @@ const (
 	snappyFrameMagic = "\xff\x06\x00\x00sNaPpY"
 )
 
+// isLZ4Frame reports whether a file begins with a frame of the command lz4. That may also be a legacy frame, which lz4 -l
+// writes, or a skippable frame. Hadoop would read their first bytes as the length of a block of more than 35 MB.
+func isLZ4Frame(head []byte) bool {
+	const legacyMagic, skippableMagic = "\x02\x21\x4c\x18", "\x2a\x4d\x18" // the second follows a byte from 0x50 to 0x5f
+	isSkippable := len(head) > 0 && head[0]&0xf0 == 0x50 && bytes.HasPrefix(head[1:], []byte(skippableMagic))
+	return isSkippable || bytes.HasPrefix(head, []byte(lz4FrameMagic)) || bytes.HasPrefix(head, []byte(legacyMagic))
+}
+
 // maxZstdWindow is what the zstd command accepts by default.
 const maxZstdWindow = 128 << 20
 
@@ -62,7 +70,7 @@ func (d *decompressor) open(r *bufio.Reader, codec Codec) (io.Reader, error) {
 		return d.zstd, err
 	case codec == Zstd:
 		return d.zstd, d.zstd.Reset(r)
-	case codec == LZ4 && bytes.HasPrefix(head, []byte(lz4FrameMagic)):
+	case codec == LZ4 && isLZ4Frame(head):
 		return lz4.NewReader(r), nil
 	case codec == Snappy && string(head) == snappyFrameMagic:
 		return snappy.NewReader(r), nil
