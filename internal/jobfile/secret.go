@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
@@ -68,6 +69,8 @@ func (l *loader) environment(n *jsontree.Node, setting string) {
 		value, ok := l.Getenv(m[2])
 		if !ok {
 			l.fail(diag.Whole(n), diag.CodeSecretRef, setting, fmt.Sprintf("environment variable %s is not set", m[2]), "")
+		} else if !utf8.ValidString(value) {
+			l.fail(diag.Whole(n), diag.CodeSecretRef, setting, fmt.Sprintf("the value of environment variable %s is not UTF-8", m[2]), convertValueHint)
 		}
 		return value
 	})

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
@@ -363,8 +364,14 @@ func (e *expansion) value(expr string) (string, *variableError) {
 // dateInValue matches a predefined date, or the same with a second $ that keeps it as text.
 var dateInValue = lazyregexp.New(`\$?\$\{(today|yesterday|now|previousStart)(:[^{}]*)?\}`)
 
+// convertValueHint is for a value that is not UTF-8. A job is JSON, which would replace such bytes.
+const convertValueHint = "convert the value, for example with iconv -f GB18030 -t UTF-8"
+
 // given returns the value of a parameter, with the dates in it resolved. Any other text stays, because it may be a password.
 func (e *expansion) given(name string) (value string, problem *variableError) {
+	if !utf8.ValidString(e.params[name]) {
+		return "", &variableError{diag.CodeBadVariable, fmt.Sprintf("the value of variable %s is not UTF-8", name), convertValueHint}
+	}
 	all := e.params
 	defer func() { e.params = all }()
 	e.params = maps.Clone(all)

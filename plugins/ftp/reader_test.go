@@ -118,6 +118,15 @@ func TestNamesInGBK(t *testing.T) {
 	})
 }
 
+func TestOverwriteOfANameInGBKNeedsItsCharacterSet(t *testing.T) {
+	onEach(t, programs, func(t *testing.T, s *site) {
+		s.put("\xb6\xa9\xb5\xa5.csv", "old\n")
+		s.wantFailure(s.writer(params{"writeMode": "overwrite"}), plugins.ReasonConfig, `\xa5.csv" is not UTF-8`)
+		s.write(params{"writeMode": "overwrite", "controlEncoding": "GBK"}, "new")
+		s.wantRows(nil, "new")
+	})
+}
+
 func TestLinksAreFollowed(t *testing.T) {
 	onEach(t, programs, func(t *testing.T, s *site) {
 		s.put("archive/a.csv", "linked\n")

@@ -43,10 +43,14 @@ func buildJob(ctx context.Context, env *operation.Env, o Options, swapsPasswords
 		l.HasOtherPassword = swapsPasswords
 		l.Settings["password"] = "${env:" + l.PasswordVariable() + "}"
 	}
-	if err := jobload.CheckBuilt(env, b.FileName(), b.text(made.Name), b.Params); err != nil {
+	text, err := b.text(made.Name)
+	if err != nil {
 		return nil, err
 	}
-	if err := b.checkMode(made.Name); err != nil {
+	if err := jobload.CheckBuilt(env, b.FileName(), text, b.Params); err != nil {
+		return nil, err
+	}
+	if err := b.checkMode(text); err != nil {
 		return nil, err
 	}
 	for _, l := range ends {
@@ -56,7 +60,9 @@ func buildJob(ctx context.Context, env *operation.Env, o Options, swapsPasswords
 			delete(l.Settings, "password")
 		}
 	}
-	made.Text = b.text(made.Name)
+	if made.Text, err = b.text(made.Name); err != nil {
+		return nil, err
+	}
 	return made, nil
 }
 
@@ -178,7 +184,7 @@ func (b *Builder) jobName() string {
 	return strings.Join(append(words, "to", b.To.Provider.Name), "-")
 }
 
-func (b *Builder) text(name string) []byte {
+func (b *Builder) text(name string) ([]byte, error) {
 	sides := jobtext.Object{{Key: "reader", Value: b.From.Object()}, {Key: "writer", Value: b.To.Object()}}
 	return jobtext.File(name, b.JobSetting, append(sides, b.TransformAndRules()...))
 }

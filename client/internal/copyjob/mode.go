@@ -198,7 +198,7 @@ func (b *Builder) setSync() error {
 
 // checkMode refuses keys of --writer that reverse what --append, --upsert or --replace says of the old rows.
 // The user's own preSql may remove rows in each mode.
-func (b *Builder) checkMode(name string) error {
+func (b *Builder) checkMode(text []byte) error {
 	keepsRows := b.Mode == plugins.LoadAppend || b.Mode == plugins.LoadUpsert
 	if len(b.Writer) == 0 || !keepsRows && b.Mode != plugins.LoadReplace {
 		return nil
@@ -207,7 +207,7 @@ func (b *Builder) checkMode(name string) error {
 		return apierror.Usage("--upsert", "remove the mode from --writer, or use --append", "it updates the rows of the target, but the mode of --writer does not")
 	}
 	env := b.Env
-	spec, _ := jobfile.Parse(b.FileName(), b.text(name), jobfile.Options{Params: b.Params, Registry: env.Registry, Site: env.Config.Site, Getenv: env.Config.Getenv})
+	spec, _ := jobfile.Parse(b.FileName(), text, jobfile.Options{Params: b.Params, Registry: env.Registry, Site: env.Config.Site, Getenv: env.Config.Getenv})
 	if spec == nil { // a job that is only saved may lack the values of its variables
 		return nil
 	}

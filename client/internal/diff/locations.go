@@ -194,7 +194,11 @@ func (d *differ) findPasswords(ctx context.Context) (err error) {
 // loadJob returns the job of one side, with its secrets in clear.
 func (d *differ) loadJob(ctx context.Context, role string, content jobtext.Object) (*job.Spec, error) {
 	op, file := d.op, role+" of weft diff"
-	spec, found := jobfile.ParseSource(file, jobtext.File("diff", d.ends.JobSetting, content), jobfile.Options{Params: d.Params, Registry: op.Registry, Site: op.Site, Getenv: op.Getenv})
+	text, err := jobtext.File("diff", d.ends.JobSetting, content)
+	if err != nil {
+		return nil, err
+	}
+	spec, found := jobfile.ParseSource(file, text, jobfile.Options{Params: d.Params, Registry: op.Registry, Site: op.Site, Getenv: op.Getenv})
 	if slices.ContainsFunc(found, func(f diag.Diagnostic) bool { return f.Code == diag.CodePlainSecret }) {
 		return nil, apierror.Usage(role, "write '${env:NAME}', file:/path or '${secret:ALIAS}' in its place",
 			"a setting is a secret in clear text, which other users of this machine can see")

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -88,13 +89,16 @@ func Format(value any, indent string) string {
 	return brackets[:1] + inner + strings.Join(parts, ","+inner) + "\n" + indent + brackets[1:]
 }
 
-// File returns the text of a native job with one content.
-func File(name string, setting map[string]any, content Object) []byte {
+// File returns the text of a native job with one content. It refuses a setting that is not UTF-8.
+func File(name string, setting map[string]any, content Object) ([]byte, error) {
 	body := Object{{"content", []Object{content}}}
 	if len(setting) > 0 {
 		body = append(body, Member{"setting", setting})
 	}
-	return []byte(Format(Object{{"weft", 1}, {"name", name}, {"job", body}}, "") + "\n")
+	if err := checkUTF8("job", reflect.ValueOf(body)); err != nil {
+		return nil, err
+	}
+	return []byte(Format(Object{{"weft", 1}, {"name", name}, {"job", body}}, "") + "\n"), nil
 }
 
 // Pairs is a new object whose members keep their order. Keys and values alternate.

@@ -74,7 +74,11 @@ func isPlainSecret(d diag.Diagnostic) bool { return d.Code == diag.CodePlainSecr
 func (l *Look) outline(rest ...jobtext.Member) (*outline.Outline, error) {
 	b := l.built
 	content := append(jobtext.Object{{Key: "reader", Value: b.From.Object()}}, rest...)
-	reading, err := outline.Load(b.Env, lookFile, jobload.Options{Text: jobtext.File("look", nil, content), Params: b.Params, Secrets: l.Secrets})
+	text, err := jobtext.File("look", nil, content)
+	if err != nil {
+		return nil, err
+	}
+	reading, err := outline.Load(b.Env, lookFile, jobload.Options{Text: text, Params: b.Params, Secrets: l.Secrets})
 	if err == nil {
 		reading.Job.Spec.Arguments = job.CopyArgument // so hints have the flags of weft copy
 	}

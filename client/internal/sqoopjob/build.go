@@ -189,7 +189,10 @@ func (s *sqoopSite) text(j *sqoop.Job) ([]byte, error) {
 	if err := keyvalue.SetAll(setting, s.Setting, jobfile.JobSettings(), "--setting"); err != nil {
 		return nil, err
 	}
-	text := jobtext.File(j.Name, setting, content)
+	text, err := jobtext.File(j.Name, setting, content)
+	if err != nil {
+		return nil, err
+	}
 	return text, jobload.CheckBuilt(s.op.Env, builtjob.SqoopFile, text, nil)
 }
 

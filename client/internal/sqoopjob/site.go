@@ -60,8 +60,11 @@ func (s *sqoopSite) outline(load sqoop.Load, setting sqoop.Settings, rules ...jo
 	if len(rules) > 0 {
 		content = append(content, jobtext.Member{Key: "tables", Value: rules})
 	}
-	env := s.op.Env
-	return outline.Load(env, builtjob.SqoopFile, jobload.Options{Text: jobtext.File("sqoop", setting, content), Secrets: s.built.Secrets})
+	text, err := jobtext.File("sqoop", setting, content)
+	if err != nil {
+		return nil, err
+	}
+	return outline.Load(s.op.Env, builtjob.SqoopFile, jobload.Options{Text: text, Secrets: s.built.Secrets})
 }
 
 // loginSettings keeps only the user's settings that say how a server is reached.

@@ -175,10 +175,10 @@ func (c Catalogue) Select(tables []plugins.Table) (plugins.Edits, error) {
 			entry = t.Name
 		}
 		folder, err := c.Folder(t.Schema)
-		if err := errors.Join(err, checkEntry(entry)); err != nil {
+		paths[i] = folder + entry + c.below
+		if err := errors.Join(err, checkEntry(entry), CheckUTF8("read the source", paths[i])); err != nil {
 			return nil, err
 		}
-		paths[i] = folder + entry + c.below
 	}
 	return plugins.Edits{"/path": paths}, nil
 }

@@ -170,6 +170,9 @@ func (s Search) find(ctx context.Context, store fsys.FS, root, pattern string, a
 			upload, s.Source.uploads = name, append(s.Source.uploads, name)
 			return nil
 		}
+		if err := CheckUTF8("read the source", f.Path()); err != nil {
+			return err
+		}
 		add(f)
 		s.Source.noteFolders(pattern, name)
 		readsHidden = readsHidden || Hidden(f.Name) || strings.Contains(strings.TrimPrefix(name, pattern), "/_")

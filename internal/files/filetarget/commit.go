@@ -87,10 +87,20 @@ func (t *Target) replaced(ctx context.Context) ([]fsys.Info, error) {
 		return nil, filesource.Fatal(plugins.ReasonExists, op, "name the folder of one partition",
 			fmt.Errorf("it holds the folder %s: only the files of one folder are overwritten", folders[0].Name))
 	}
+	for _, f := range files {
+		if err := t.checkRemovable(t.at.Name, f); err != nil {
+			return nil, err
+		}
+	}
 	if err := t.checkReplacedSingle(ctx, files); err != nil {
 		return nil, err
 	}
 	return append(own, files...), nil
+}
+
+// checkRemovable refuses an old file or folder in dir that the plan of a commit cannot name.
+func (t *Target) checkRemovable(dir string, old fsys.Info) error {
+	return filesource.CheckUTF8("replace the old files", t.location(path.Join(dir, old.Name)))
 }
 
 // Plan implements plugins.Committer. It checks all sealed files first, so a missing file stops the run

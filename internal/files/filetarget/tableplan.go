@@ -83,6 +83,9 @@ func (t Table) inspectPartition(ctx context.Context, p Partition, getsFiles bool
 			return s, filesource.Fatal(plugins.ReasonExists, "overwrite "+p.Location, "move that folder away",
 				fmt.Errorf("it holds %s, which looks like another partition", e.Name))
 		case overwrites, t.repeats() && t.isFromEarlierRun(e.Name):
+			if err := t.checkRemovable(s.dir, e); err != nil {
+				return s, err
+			}
 			s.replaced, s.Replaces = append(s.replaced, e), true
 		case p.IsLoaded && t.Mode == NonConflict && !t.isFromThisRun(e.Name):
 			return s, filesource.Fatal(plugins.ReasonExists, "write to "+p.Location, remedy.JobHint("%s", remedy.WriteMode),

@@ -172,6 +172,9 @@ func (t *Target) openFS(ctx context.Context) error {
 	if t.at, err = opener.Resolve(t.Location); err != nil {
 		return filesource.Fatal(plugins.ReasonConfig, "open target", "give the whole path: /data/out on the default file system, or file:///data/out", err)
 	}
+	if err := filesource.CheckUTF8("open target", t.at.String()); err != nil { // it may lie below the working folder
+		return err
+	}
 	f, _, err := opener.Open(ctx, t.at.String())
 	store, _ := fsys.AsObjectStore(f)
 	if t.at.Name == "/" && !t.isFileServer() && store == nil { // on a file server the root is often the user's own folder
