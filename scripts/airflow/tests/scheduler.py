@@ -25,7 +25,6 @@ from sqlalchemy import select
 
 if TYPE_CHECKING:
     from collections.abc import Callable
-    from datetime import datetime
 
     from airflow.triggers.base import BaseTrigger
     from sqlalchemy.orm import Session
@@ -80,19 +79,14 @@ class Task:
     def xcom(self, key: str = "return_value") -> Any:
         """Return what the task has stored."""
         with create_session() as session:
-            found = self._xcom(session, key)
+            found = session.scalars(
+                select(XComModel).filter_by(dag_id=self.dag_id, run_id=self.run_id, key=key)
+            ).one_or_none()
             return XComModel.deserialize_value(found) if found else None
 
-    def link_made(self) -> datetime | None:
-        """Return when the link got its address: then YARN has the application."""
-        with create_session() as session:
-            found = self._xcom(session, "weft_page")
-            return found.timestamp if found else None
-
-    def _xcom(self, session: Session, key: str) -> XComModel | None:
-        return session.scalars(
-            select(XComModel).filter_by(dag_id=self.dag_id, run_id=self.run_id, key=key)
-        ).one_or_none()
+    def has_link(self) -> bool:
+        """Say whether the link of this try has its address: then YARN has the application."""
+        return self.xcom("weft_page") is not None
 
     def run(self) -> str:
         """Give the task to a worker, in a process of its own, and return its state afterwards."""

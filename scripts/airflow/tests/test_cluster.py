@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import re
-from functools import partial
 from typing import TYPE_CHECKING
 
 from airflow.utils.state import TaskInstanceState
@@ -33,11 +32,16 @@ def application_of(task: Task) -> str:
 def test_retry_finds_the_application_and_mark_kills_it(tmp_path: Path) -> None:
     job = write_job(tmp_path / "job.json", f"/airflow/{tmp_path.name}", **ENDLESS)
     task = Task("cluster", {"job": job, "params": {}})
-    assert task.run_until(task.link_made, task.kill_worker) == "up_for_retry"
-    first, application = task.link_made(), application_of(task)
-    attached = partial(task.run_until, lambda: (task.link_made() or first) != first)
-    assert attached(lambda: task.mark(TaskInstanceState.FAILED)) == "failed"
-    assert application_of(task) == application
+    applications: list[str] = []
+
+    def kill_worker() -> None:
+        applications.append(application_of(task))
+        task.kill_worker()
+
+    assert task.run_until(task.has_link, kill_worker) == "up_for_retry"
+    assert not task.has_link()  # each try has its own XComs
+    assert task.run_until(task.has_link, lambda: task.mark(TaskInstanceState.FAILED)) == "failed"
+    assert applications == [application_of(task)]
     assert state_of(task) == "KILLED"
 
 

@@ -6,10 +6,8 @@ from typing import TYPE_CHECKING
 
 from airflow.models.renderedtifields import RenderedTaskInstanceFields
 from airflow.sdk import DAG
-from airflow.utils.session import create_session
 from conftest import HOME
 from jobs import write_job
-from sqlalchemy import select
 
 if TYPE_CHECKING:
     import pytest
@@ -25,7 +23,7 @@ def test_example(monkeypatch: pytest.MonkeyPatch) -> None:
     result = task.xcom_pull(task_ids="load")
     assert result["rows_written"] == 1000
     assert result["outputs"][0].endswith(f"/airflow/orders/{run.logical_date:%Y-%m-%d}")
-    with create_session() as session:
-        shown = session.scalars(select(RenderedTaskInstanceFields).filter_by(dag_id="orders")).one().rendered_fields
+    shown = RenderedTaskInstanceFields.get_templated_fields(task)
+    assert shown
     assert shown["job_params"] == {"day": f"{run.logical_date:%Y-%m-%d}"}
     assert shown["env"] == {"SHOP_PASSWORD": "***"}
