@@ -62,7 +62,15 @@ func TestRunSeenFromOutside(t *testing.T) {
 	r.Weft(t, apart(staging, "status", app)...).Want(t, 0, "RUNNING", "outside", living[0].ID)
 	r.Weft(t, "list").Want(t, 0, "outside", app)
 	// Everything that lives stays, however old.
-	r.Weft(t, apart(staging, "clean", "--yes")...).Want(t, 0, "kept  run outside", app)
+	submit.Until(t, rig.Timeout, "a clean during which the run writes nothing", func(context.Context) error {
+		got := r.Weft(t, apart(staging, "clean", "--yes")...)
+		got.Want(t, 0, "removed 0 files")
+		if strings.Contains(got.Stdout, "not old enough") { // the folder has changed since the command began
+			return errNotYet
+		}
+		got.Want(t, 0, "kept  run outside", app)
+		return nil
+	})
 
 	logs := r.Weft(t, apart(staging, "logs", "outside")...)
 	logs.Want(t, 0, "=== ", "_000001 stderr ===", "container granted")
