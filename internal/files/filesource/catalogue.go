@@ -9,6 +9,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
@@ -64,10 +65,13 @@ func (c Catalogue) Folder(schema string) (string, error) {
 	return c.folder + "/" + schema + "/", checkEntry(schema)
 }
 
-// checkEntry refuses a name that is more than one part of a path, or that a reader could take for a pattern.
+// checkEntry refuses a name that is more than one part of a path, that a reader could take for a pattern, or that is not UTF-8.
 func checkEntry(name string) error {
 	if name == "" || name == "." || name == ".." || strings.ContainsAny(name, "/*?\x00") {
 		return Fatal(plugins.ReasonConfig, "", "rename it, or skip it with a rule", fmt.Errorf("%q is not the plain name of one file or folder", name))
+	}
+	if !utf8.ValidString(name) {
+		return Fatal(plugins.ReasonConfig, "", "rename it, or skip it with a rule. Only a later run finds it under its new name", fmt.Errorf("the name %q is not UTF-8", name))
 	}
 	return nil
 }
@@ -175,10 +179,10 @@ func (c Catalogue) Select(tables []plugins.Table) (plugins.Edits, error) {
 			entry = t.Name
 		}
 		folder, err := c.Folder(t.Schema)
-		paths[i] = folder + entry + c.below
-		if err := errors.Join(err, checkEntry(entry), CheckUTF8("read the source", paths[i])); err != nil {
+		if err := errors.Join(err, checkEntry(entry)); err != nil {
 			return nil, err
 		}
+		paths[i] = folder + entry + c.below
 	}
 	return plugins.Edits{"/path": paths}, nil
 }

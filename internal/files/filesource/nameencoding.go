@@ -18,6 +18,5 @@ func CheckUTF8(op, location string) error {
 	if scheme, _, _ := strings.Cut(location, "://"); scheme == "ftp" || scheme == "ftps" || scheme == "sftp" {
 		hint = "set controlEncoding to the character set of the server's names, for example to GBK"
 	}
-	hint += ", and start a new run" // a resumed run of many tables would look for the old name
 	return Fatal(plugins.ReasonConfig, op, hint, fmt.Errorf("the path %q is not UTF-8", location))
 }
