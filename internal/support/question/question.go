@@ -123,10 +123,14 @@ func (q Question) Choose(answer string) Choice {
 
 // Reach returns how far the answer holds.
 func (c Choice) Reach() Reach {
-	if c.Answer == Drained {
+	if c.lasts() {
 		return AllLoads
 	}
 	return kinds[c.Kind].reach
+}
+
+func (c Choice) lasts() bool {
+	return slices.ContainsFunc(kinds[c.Kind].answers, func(a answer) bool { return a.name == c.Answer && a.lasts })
 }
 
 // HasColumn reports whether the question is about a column.
@@ -142,7 +146,7 @@ func (c Choice) Covers(q Question) bool {
 		hasSubject = !slices.ContainsFunc(q.Columns, func(name string) bool { return !c.HasColumn(name) })
 	}
 	isNoGreater := q.Count <= c.Count+c.Count/10 && (c.takesAll() || !q.takesAll())
-	return c.Kind == q.Kind && hasSubject && c.Evidence == q.Evidence && (isNoGreater || c.Answer == Drained)
+	return c.Kind == q.Kind && hasSubject && c.Evidence == q.Evidence && (isNoGreater || c.lasts())
 }
 
 func (q Question) takesAll() bool { return q.Total > 0 && q.Count >= q.Total }

@@ -1,0 +1,16 @@
+package question
+
+// The kinds of questions about masks.
+const (
+	ShownColumn Kind = "shown-column"
+	ChangedMask Kind = "changed-mask"
+)
+
+var maskKinds = map[Kind]guard{
+	ShownColumn: {AllLoads, []answer{{name: "copy", effect: func(q Question) string {
+		return "all later runs copy " + q.Subject + " of this table without a mask"
+	}}}},
+	ChangedMask: {NextLoad, []answer{{name: "keep", effect: func(q Question) string {
+		return "the next run writes " + q.Subject + " as the job says now. The old values that it does not overwrite stay as they are"
+	}}}},
+}
