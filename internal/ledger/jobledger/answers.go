@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/question"
 )
 
@@ -19,12 +20,21 @@ func (t *Target) partOfAnswers() string {
 	return t.Part
 }
 
+// inputFolder matches the temporary folder that has the rows of a pipe.
+var inputFolder = lazyregexp.New(`"[^"]*/` + job.InputFolderPrefix + `\d+/`)
+
+// seriesOfAnswers returns ledger.Answer.Series. The rows of a pipe are in another folder in each run.
+func (t *Target) seriesOfAnswers() string {
+	reads, _ := t.Spec.LoadSettings()
+	return ledger.Digest(job.WithoutDates(inputFolder().ReplaceAllString(reads, `"`)))
+}
+
 // AnswerIn returns the answer that a person has given to a question of this job; nil if there is none.
 func (t *Target) AnswerIn(h *ledger.Head, q question.Question) *question.Choice {
 	if len(h.Answers) == 0 {
 		return nil
 	}
-	if a := h.FindAnswer(q, t.jobDigests().Series, t.partOfAnswers(), time.Now()); a != nil {
+	if a := h.FindAnswer(q, t.seriesOfAnswers(), t.partOfAnswers(), time.Now()); a != nil {
 		return &a.Choice
 	}
 	return nil
@@ -44,7 +54,7 @@ func (t *Target) FindAnswer(ctx context.Context, q question.Question) (*question
 
 // PutAnswer stores the answer of a person to the question of the run.
 func (t *Target) PutAnswer(ctx context.Context, choice question.Choice, by string) error {
-	a := ledger.Answer{Choice: choice, Run: t.Run, Job: t.Spec.Name, Series: t.jobDigests().Series, Part: t.partOfAnswers(),
+	a := ledger.Answer{Choice: choice, Run: t.Run, Job: t.Spec.Name, Series: t.seriesOfAnswers(), Part: t.partOfAnswers(),
 		By: by, Given: time.Now().UTC()}
 	put := func() error {
 		return t.Ledger().Update(ctx, func(h *ledger.Head) error {
@@ -65,7 +75,7 @@ func (t *Target) PutAnswer(ctx context.Context, choice question.Choice, by strin
 // EndAnswers follows the success of a run that has used an answer.
 func (t *Target) EndAnswers(ctx context.Context) error {
 	return t.Ledger().Update(ctx, func(h *ledger.Head) error {
-		h.EndAnswers(t.jobDigests().Series, t.partOfAnswers(), time.Now())
+		h.EndAnswers(t.seriesOfAnswers(), t.partOfAnswers(), time.Now())
 		return nil
 	})
 }
