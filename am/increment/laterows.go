@@ -19,7 +19,7 @@ import (
 )
 
 // A position passes the rows that commit late, and never reaches those whose column is NULL. An upsert looks back for
-// both (lookback.go). Any other run would double rows by that. It counts the ranges of the last runs instead. If one has
+// both (lookback.go, olderrows.go). Any other run would double rows by that. It counts the ranges of the last runs instead. If one has
 // grown, it adds exactly the late rows (lateappends.go), or is refused.
 
 // These limits keep that count cheap.

@@ -48,13 +48,17 @@ func (start *StartPoint) IsUniqueInLookBack(ctx context.Context, database *sqlre
 	return database.IsUniqueWithLookBack(ctx, back, column)
 }
 
-// lookBackRange keeps the range of the known rows, unless the job names a distance. A number of rows would reach further
-// down after a delete.
-func (start *StartPoint) lookBackRange(ctx context.Context, database *sqlread.Reader) (sqlread.LocationRange, error) {
-	if known := start.late.known; known != nil && database.Job.LookBack == "" {
-		return sqlread.LocationRange{From: known.From, Until: known.Until}, nil
+// lookBackRange keeps the range of the known rows, unless the job names a greater distance. A number of rows would reach further
+// down after a delete. A smaller distance would skip the rows that are neither known nor marked.
+func (start *StartPoint) lookBackRange(ctx context.Context, database *sqlread.Reader) (back sqlread.LocationRange, err error) {
+	known := start.late.known
+	if known == nil || database.Job.LookBack != "" {
+		back, err = database.LookBackBelow(ctx, start.Location, start.late.floor)
+		if known == nil || err != nil || watermarksOf(known.From, start.Stream).exceeds(watermarksOf(back.From, start.Stream)) {
+			return back, err
+		}
 	}
-	return database.LookBackBelow(ctx, start.Location, start.late.floor)
+	return sqlread.LocationRange{From: known.From, Until: known.Until}, nil
 }
 
 // ReadLateRows lets a reader also read the late rows. The reader has found the end of the plan's range.
@@ -76,6 +80,10 @@ func (start *StartPoint) ReadLateRows(ctx context.Context, l LookBack) error {
 	if back, err = start.lookBackRange(ctx, l.Database); err != nil {
 		return err
 	}
+	older, err := start.noteOlderRows(ctx, l, back, columns.Key)
+	if err != nil {
+		return err
+	}
 	rows, isExact, err := start.addLateRows(ctx, l, back, columns)
 	if err != nil {
 		return err
@@ -84,7 +92,11 @@ func (start *StartPoint) ReadLateRows(ctx context.Context, l LookBack) error {
 		weaker.Report(l.Log, weaker.RewrittenRows)
 	}
 	waiting, err := start.addWaitingRows(ctx, l, back, columns)
-	l.Plan.Increment.RowsLookedBack = rows + waiting
+	if err != nil {
+		return err
+	}
+	later, err := older.addLateRows(ctx, back, rows, waiting)
+	l.Plan.Increment.RowsLookedBack = rows + waiting + later
 	return err
 }
 
@@ -241,9 +253,10 @@ func (s *search) findKnownRows() *job.KnownRows {
 	return nil
 }
 
-// limitKnownRows leaves the known rows of the newest positions in a ledger, as far as they fit the size of one set.
+// limitKnownRows leaves the known rows of the newest positions in a ledger, as far as they fit the size of one set. The same
+// holds for their marks.
 func limitKnownRows(list []ledgerPosition) {
-	room := rowdigest.MaxDigests
+	room, roomOfMarks := rowdigest.MaxDigests, rowdigest.MaxMarks
 	for i, p := range slices.Backward(list) {
 		if p.KnownRows == nil {
 			continue
@@ -251,6 +264,11 @@ func limitKnownRows(list []ledgerPosition) {
 		room -= p.KnownRows.Size()
 		if room < 0 {
 			list[i].KnownRows = p.KnownRows.WithoutDigests()
+		} else if older := p.KnownRows.Older; older != nil {
+			if roomOfMarks -= len(older.Marks); roomOfMarks < 0 {
+				list[i].KnownRows = new(*p.KnownRows)
+				list[i].KnownRows.Older = nil
+			}
 		}
 	}
 }

@@ -35,9 +35,9 @@ func TestLateRowsOfAnUpsert(t *testing.T) {
 	if r := load("--fail-on-empty"); r.code == 0 {
 		t.Error("old rows have counted as new ones")
 	}
-	load().want(t, 0, " 2 read", "rows of the look-back: 2")
-	j.wantLoaded("1 2 3 4")
-	load("--reader=lookBack=2h").want(t, 0, " 1 read")
+	load().want(t, 0, " 3 read", "rows of the look-back: 3")
+	j.wantLoaded("1 2 3 4 5")
+	load("--reader=lookBack=2h").want(t, 0, " 1 read") // the look-back newly covers row 5
 	j.wantLoaded("1 2 3 4 5")
 }
 

@@ -50,7 +50,8 @@ func countTo(last int) string {
 	return fmt.Sprintf("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < %d) ", last)
 }
 
-// The ids are a million apart. Of the two late rows, only the second is among the last 1000.
+// The ids are a million apart. Of the two late rows, only the second is among the last 1000. An upsert also finds
+// the rows below its look-back.
 func TestLookBackCoversRowsWithSparseIDs(t *testing.T) {
 	for _, command := range [][]string{{"copy", "--incremental=id", "--upsert"}, {"sync", "--by=id"}} {
 		j := newDailyJob(t, "", "")
@@ -65,10 +66,10 @@ func TestLookBackCoversRowsWithSparseIDs(t *testing.T) {
 		load().want(t, 0)
 		j.exec("INSERT INTO t (id) VALUES (100000001), (300000001)")
 		load().want(t, 0)
-		late().want(t, 0, "late:300000001.")
+		late().want(t, 0, map[string]string{"copy": "late:100000001,300000001.", "sync": "late:300000001."}[command[0]])
 		j.exec("INSERT INTO t (id) VALUES (1100000001)")
 		load(map[string]string{"copy": "--reader=lookBack=1000", "sync": "--look-back=1000"}[command[0]]).want(t, 0)
-		late().want(t, 0, "late:300000001.")
+		late().want(t, 0, map[string]string{"copy": "late:100000001,300000001,1100000001.", "sync": "late:300000001."}[command[0]])
 	}
 }
 

@@ -31,11 +31,32 @@ type KnownRows struct {
 	// LowestWaiting is the lowest value that these rows have in the first column of the key; "" if it is unknown.
 	LowestWaiting string `json:"lowest_waiting,omitempty"`
 	rowdigest.Set
+	// Older is nil if the digests are lost, and in the positions of weft 0.9.0.
+	Older *OlderRows `json:"older,omitempty"`
+}
+
+// OlderRows describe the rows below those of KnownRows, so that the next run notices a late one among them.
+type OlderRows struct {
+	// Marks stand for the rows above the location From, up to KnownRows.From. Shape is a digest of all else that they depend on.
+	From  string          `json:"from"`
+	Shape string          `json:"shape"`
+	Marks rowdigest.Marks `json:"marks,omitempty"`
+	// Counts cover the ranges of the last runs, as far as they are at or below From.
+	Counts []RangeCount `json:"counts,omitempty"`
+}
+
+// RangeCount says how many rows the source has had above the location From, up to Until.
+type RangeCount struct {
+	// RunUntil is the end of the whole range of the run that has read these rows.
+	RunUntil string `json:"run_until"`
+	From     string `json:"from"`
+	Until    string `json:"until"`
+	Rows     int64  `json:"rows"`
 }
 
 // WithoutDigests returns what a ledger keeps if it cannot take the digests.
 func (k KnownRows) WithoutDigests() *KnownRows {
-	k.AreLost, k.Waiting, k.LowestWaiting, k.Set = true, 0, "", rowdigest.Set{}
+	k.AreLost, k.Waiting, k.LowestWaiting, k.Set, k.Older = true, 0, "", rowdigest.Set{}, nil
 	return &k
 }
 

@@ -28,6 +28,8 @@ type Increment struct {
 	Inclusive bool `json:"inclusive,omitempty"`
 	// HasNulls adds the rows whose column is NULL, or a zero date.
 	HasNulls bool `json:"nulls,omitempty"`
+	// HasValues leaves out the zero dates, which are below all other values.
+	HasValues bool `json:"values,omitempty"`
 	// Late adds the rows with these values.
 	Late []string `json:"late,omitempty"`
 	// Except leaves out the rows of the range with these values.
@@ -51,6 +53,9 @@ func (increment Increment) conditions(s SQL) []string {
 	inRange := []string{"1 = 0"}
 	if increment.Until != "" {
 		inRange = append(increment.lower(s), s.AtOrBefore([]KeyColumn{increment.Column}, Tuple{increment.Until}))
+	}
+	if increment.HasValues && s.HasZeroDates {
+		inRange = append(inRange, "NOT ("+s.hasNoValue(increment.Column)+")")
 	}
 	for _, value := range increment.Except {
 		inRange = append(inRange, s.compare(increment.Column, " <> ", value))

@@ -65,6 +65,8 @@ type LocationRange struct {
 	From, Until string
 	// Inclusive adds the rows at From.
 	Inclusive bool
+	// HasValues is that of Increment.
+	HasValues bool
 }
 
 // rangesOf returns the part of each table in a range.
@@ -75,7 +77,7 @@ func (r *Reader) rangesOf(rows LocationRange) (list Increments, _ error) {
 		return nil, err
 	}
 	for i, increment := range r.increments {
-		list = append(list, Increment{Column: increment.Column, From: from[i], Until: until[i], Inclusive: rows.Inclusive})
+		list = append(list, Increment{Column: increment.Column, From: from[i], Until: until[i], Inclusive: rows.Inclusive, HasValues: rows.HasValues})
 	}
 	return list, nil
 }

@@ -145,18 +145,28 @@ func (r *Reader) startBelow(ctx context.Context, s Split, n *Newest, value strin
 	if !n.hasDefault || n.isTime() || start == "" || hourOfEpoch(place, time.Now()) > 0 {
 		return start, nil
 	}
-	name := j.Quote(n.column.Name)
-	predicates := append(j.selectedAbove(Increment{}), j.AtOrBefore([]KeyColumn{n.column}, Tuple{value}))
-	newest := j.Limit("SELECT "+name+" FROM "+j.FromItem(s)+where(predicates)+" ORDER BY "+name+" DESC", lookBackRows+1)
-	row, err := r.db.QueryRow(ctx, s.Endpoint, "SELECT "+j.KeyText(plugins.KindInt64, "COUNT(*)")+" AS weft_count, "+
-		j.KeyText(n.column.Kind, "MIN("+name+")")+" AS weft_lowest FROM ("+newest+") weft_newest")
-	if err != nil || firstCell(row) != strconv.Itoa(lookBackRows+1) {
-		return "", r.db.WrapError("find the recent rows of "+j.Subject(s), err)
+	below, err := r.valueBelow(ctx, s, n.column, []string{j.AtOrBefore([]KeyColumn{n.column}, Tuple{value})}, lookBackRows)
+	if below == "" || err != nil {
+		return "", err
 	}
-	if lowest := n.placeOf(firstCell(row[1:])); lowest != nil && lowest.Cmp(n.placeOf(start)) < 0 {
+	if lowest := n.placeOf(below); lowest != nil && lowest.Cmp(n.placeOf(start)) < 0 {
 		return lowest.String(), nil
 	}
 	return start, nil
+}
+
+// valueBelow returns the value of a column that follows its highest ones in so many rows, among those that pass some tests.
+// It is "" if there are no more rows.
+func (r *Reader) valueBelow(ctx context.Context, s Split, column KeyColumn, tests []string, rows int) (string, error) {
+	j := r.Job
+	name, predicates := j.Quote(column.Name), append(j.selectedAbove(Increment{}), tests...)
+	newest := j.Limit("SELECT "+name+" FROM "+j.FromItem(s)+where(predicates)+" ORDER BY "+name+" DESC", rows+1)
+	row, err := r.db.QueryRow(ctx, s.Endpoint, "SELECT "+j.KeyText(plugins.KindInt64, "COUNT(*)")+" AS weft_count, "+
+		j.KeyText(column.Kind, "MIN("+name+")")+" AS weft_lowest FROM ("+newest+") weft_newest")
+	if err != nil || firstCell(row) != strconv.Itoa(rows+1) {
+		return "", r.db.WrapError("find the recent rows of "+j.Subject(s), err)
+	}
+	return firstCell(row[1:]), nil
 }
 
 // hourOfEpoch returns the length of an hour if a number looks like a recent time: in seconds, milliseconds, microseconds or
