@@ -5,9 +5,9 @@ import "github.com/weft-hadoop/weft/client/cli"
 
 // release is the version of this source. It is no git tag, because a copy of the source may lack the tags.
 // The Makefile reads this line.
-const release = "0.9.0"
+const release = "0.10.0"
 
-// version can be replaced by the build: -ldflags "-X main.version=0.9.0-site1".
+// version can be replaced by the build: -ldflags "-X main.version=0.10.0-site1".
 var version = release
 
 func main() {
