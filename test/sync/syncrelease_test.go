@@ -20,6 +20,7 @@ func TestSyncContinuesRelease050InSQLite(t *testing.T) { continueInSQLite(t, syn
 func TestSyncContinuesRelease060InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release060) }
 func TestSyncContinuesRelease070InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release070) }
 func TestSyncContinuesRelease080InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release080) }
+func TestSyncContinuesRelease090InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release090) }
 
 func continueInSQLite(t *testing.T, release syncrig.Release) {
 	release.Continue(t, &dbrig.Program, "sqlite", storedSQLite, storedTables...)
@@ -56,6 +57,7 @@ func TestSyncContinuesRelease050InFiles(t *testing.T) { continueInFiles(t, syncr
 func TestSyncContinuesRelease060InFiles(t *testing.T) { continueInFiles(t, syncrig.Release060) }
 func TestSyncContinuesRelease070InFiles(t *testing.T) { continueInFiles(t, syncrig.Release070) }
 func TestSyncContinuesRelease080InFiles(t *testing.T) { continueInFiles(t, syncrig.Release080) }
+func TestSyncContinuesRelease090InFiles(t *testing.T) { continueInFiles(t, syncrig.Release090) }
 
 func continueInFiles(t *testing.T, release syncrig.Release) {
 	for kind, name := range map[string]string{"folder": "out", "file": "out/t.csv"} {
@@ -79,6 +81,9 @@ func TestSyncContinuesRelease070RunsIntoSQLite(t *testing.T) {
 }
 func TestSyncContinuesRelease080RunsIntoSQLite(t *testing.T) {
 	syncrig.Release080.Continue(t, &dbrig.Program, "sqlite", storedSQLite, syncrig.WithoutNewStarts(runsIntoSQLite())...)
+}
+func TestSyncContinuesRelease090RunsIntoSQLite(t *testing.T) {
+	syncrig.Release090.Continue(t, &dbrig.Program, "sqlite", storedSQLite, syncrig.WithoutNewStarts(runsIntoSQLite())...)
 }
 
 func continueRunsIntoSQLite(t *testing.T, release syncrig.Release) {
@@ -107,6 +112,9 @@ func TestSyncContinuesRelease070RunsIntoAFolder(t *testing.T) {
 func TestSyncContinuesRelease080RunsIntoAFolder(t *testing.T) {
 	continueRunsIntoAFolder(t, syncrig.Release080)
 }
+func TestSyncContinuesRelease090RunsIntoAFolder(t *testing.T) {
+	continueRunsIntoAFolder(t, syncrig.Release090)
+}
 
 func continueRunsIntoAFolder(t *testing.T, release syncrig.Release) {
 	oldAndNewFiles := syncrig.Moment{Name: "in-commit", Point: "sync.rename.replaced.before"}
@@ -119,6 +127,9 @@ func TestCopyContinuesRelease060(t *testing.T) { continueCopies(t, syncrig.Relea
 func TestCopyContinuesRelease070(t *testing.T) { continueCopies(t, syncrig.Release070, killedReplaces) }
 func TestCopyContinuesRelease080(t *testing.T) {
 	continueCopies(t, syncrig.Release080, syncrig.WithoutNewStarts(killedReplaces))
+}
+func TestCopyContinuesRelease090(t *testing.T) {
+	continueCopies(t, syncrig.Release090, syncrig.WithoutNewStarts(killedReplaces))
 }
 
 var killedReplaces = syncrig.UnfinishedReplace(
@@ -135,15 +146,18 @@ func continueCopies(t *testing.T, release syncrig.Release, replaces []syncrig.St
 	})
 }
 
+func TestNewRunsFollowKilledRunsOfRelease080(t *testing.T) { followKilledRuns(t, syncrig.Release080) }
+func TestNewRunsFollowKilledRunsOfRelease090(t *testing.T) { followKilledRuns(t, syncrig.Release090) }
+
 // A new run cannot see the killed process of another machine, so it waits until the lease in the ledger has ended.
 // The cases wait at the same time.
-func TestNewRunsFollowKilledRunsOfRelease080(t *testing.T) {
+func followKilledRuns(t *testing.T, release syncrig.Release) {
 	var cases sync.WaitGroup
 	for _, c := range syncrig.NewStarts(runsIntoSQLite()) {
-		cases.Go(func() { syncrig.Release080.Continue(t, &dbrig.Program, "sqlite", storedSQLite, c) })
+		cases.Go(func() { release.Continue(t, &dbrig.Program, "sqlite", storedSQLite, c) })
 	}
 	for _, c := range syncrig.NewStarts(killedReplaces) {
-		cases.Go(func() { syncrig.Release080.Continue(t, &dbrig.Program, "folder", storedFiles("out"), c) })
+		cases.Go(func() { release.Continue(t, &dbrig.Program, "folder", storedFiles("out"), c) })
 	}
 	cases.Wait()
 }

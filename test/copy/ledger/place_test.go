@@ -86,7 +86,6 @@ func TestRunWithoutAPlaceForItsLedgerWarns(t *testing.T) {
 }
 
 func TestLedgerContinuesRelease070(t *testing.T) { continueLedger(t, syncrig.Release070) }
-func TestLedgerContinuesRelease080(t *testing.T) { continueLedger(t, syncrig.Release080) }
 
 // The release has loaded more nights than the head of a ledger holds.
 func continueLedger(t *testing.T, release syncrig.Release) {

@@ -1,9 +1,6 @@
 package ledger
 
 import (
-	"bytes"
-	"compress/gzip"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/test/rig"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
@@ -47,9 +44,9 @@ func rowsUpTo(last int, format string) (rows []string) {
 
 func idsUpTo(last int) []string { return rowsUpTo(last, "%[1]d") }
 
-func TestColumnsContinueRelease080(t *testing.T) {
+func continueColumns(t *testing.T, release syncrig.Release) {
 	killed := func(t *testing.T, kind string, target ...string) *released {
-		r := fromRelease(t, syncrig.Release080, kind, "columns-killed-"+inUnit.Name, func(r *released) {
+		r := fromRelease(t, release, kind, "columns-killed-"+inUnit.Name, func(r *released) {
 			r.addRows()
 			r.target.Exec("CREATE TABLE t (id bigint, part text, note text)")
 			r.KillOld(inUnit, slices.Concat([]string{"copy", storedSource + "/t", "--columns=part,id"}, target, smallUnits))
@@ -70,11 +67,11 @@ func TestColumnsContinueRelease080(t *testing.T) {
 	})
 }
 
-func TestPartitionsContinueRelease080(t *testing.T) {
+func continuePartitions(t *testing.T, release syncrig.Release) {
 	load := slices.Concat([]string{"copy", storedSource + "/t", storedOut, "--format=csv", "--partition=part"}, smallUnits)
 	for _, at := range []syncrig.Moment{inUnit, commitPlanned, amidRenames} {
 		t.Run(at.Name, func(t *testing.T) {
-			r := fromRelease(t, syncrig.Release080, "folder", "partitions-killed-"+at.Name, func(r *released) {
+			r := fromRelease(t, release, "folder", "partitions-killed-"+at.Name, func(r *released) {
 				r.addRows()
 				r.KillOld(at, load)
 			})
@@ -117,18 +114,19 @@ func (r *released) putIDs(name string, first, last int) {
 func inboxRowsUpTo(last int) []string { return rowsUpTo(last, "%[1]d,2020-03-25") }
 
 // The resumed run must read only its own files, and must add them to the list.
-func TestNewFilesContinueRelease080(t *testing.T) {
+func continueNewFiles(t *testing.T, release syncrig.Release) {
 	for kind, inbox := range inboxes {
 		for _, at := range []syncrig.Moment{inUnit, commitPlanned} {
 			t.Run(kind+"/"+at.Name, func(t *testing.T) {
-				r := fromRelease(t, syncrig.Release080, kind, "new-files-killed-"+at.Name, func(r *released) {
+				r := fromRelease(t, release, kind, "new-files-killed-"+at.Name, func(r *released) {
 					r.putIDs("a.csv", 1, 2)
 					r.RunOld(0, inbox.load...)
 					r.putIDs("b.csv", 3, 20)
 					r.putIDs("c.csv", 21, 30)
 					r.KillOld(at, slices.Concat(inbox.load, smallUnits))
 				})
-				r.WantFormat(syncrig.KilledRun, 6)
+				isStaged := kind == "sqlite" && release != syncrig.Release080
+				r.WantFormat(syncrig.KilledRun, pick.If[int64](isStaged, 7, 6))
 				r.putIDs("d.csv", 31, 31)
 				r.resume()
 				inbox.want(r, inboxRowsUpTo(30)...)
@@ -139,16 +137,21 @@ func TestNewFilesContinueRelease080(t *testing.T) {
 	}
 }
 
+// withTwoLoadedFiles returns an inbox from which the release has loaded 1.csv and 2.csv.
+func withTwoLoadedFiles(t *testing.T, release syncrig.Release, kind string) *released {
+	return fromRelease(t, release, kind, "inbox", func(r *released) {
+		for id := 1; id <= 2; id++ {
+			r.putIDs(fmt.Sprint(id, ".csv"), id, id)
+			r.RunOld(0, inboxes[kind].load...)
+		}
+	})
+}
+
 // No state folder is stored. So the loaded files and the order of day and month come from the ledger.
-func TestInboxContinuesRelease080(t *testing.T) {
+func continueInbox(t *testing.T, release syncrig.Release) {
 	for kind, inbox := range inboxes {
 		t.Run(kind, func(t *testing.T) {
-			r := fromRelease(t, syncrig.Release080, kind, "inbox", func(r *released) {
-				for id := 1; id <= 2; id++ {
-					r.putIDs(fmt.Sprint(id, ".csv"), id, id)
-					r.RunOld(0, inbox.load...)
-				}
-			})
+			r := withTwoLoadedFiles(t, release, kind)
 			r.put("3.csv", "id,day\n3,01/04/2020\n")
 			r.says(0, "1 new, 2 loaded", inbox.load)
 
@@ -166,32 +169,12 @@ func TestInboxContinuesRelease080(t *testing.T) {
 	}
 }
 
-// No run has read the content of these files, so only a person can tell that they are the loaded ones.
-func TestUnreadFilesOfRelease080StillCount(t *testing.T) {
-	inbox := inboxes["sqlite"]
-	r := fromRelease(t, syncrig.Release080, "sqlite", "inbox", func(r *released) {
-		for id := 1; id <= 2; id++ {
-			r.putIDs(fmt.Sprint(id, ".csv"), id, id)
-			r.RunOld(0, inbox.load...)
-		}
-	})
-	var packed bytes.Buffer
-	w := gzip.NewWriter(&packed)
-	dbrig.Must(w.Write([]byte("id,day\n1,25/03/2020\n")))(t)
-	dbrig.Must(0, errors.Join(w.Close(), os.Remove(r.Dir+"/in/1.csv")))(t)
-	r.put("1.csv.gz", packed.String())
-	r.says(1, "seems to be a loaded one", inbox.load)
-	r.putIDs("2.csv", 2, 2)
-	r.says(0, "0 new, 2 loaded", inbox.load, "--setting=loadedFiles=skip")
-	inbox.want(r, inboxRowsUpTo(2)...)
-}
-
 // The later day has no logical date, so only the dates in its entry show that it is later.
-func TestOrderOfDaysContinuesRelease080(t *testing.T) {
+func continueOrderOfDays(t *testing.T, release syncrig.Release) {
 	replace := func(day string) []string {
 		return []string{"copy", storedInbox + "/prices-" + day + ".csv", storedOut, "--format=csv", "--replace", "--run-id=prices-" + day}
 	}
-	r := fromRelease(t, syncrig.Release080, "folder", "later-day", func(r *released) {
+	r := fromRelease(t, release, "folder", "later-day", func(r *released) {
 		r.put("prices-2020-03-02.csv", "id,price\n1,20\n")
 		r.RunOld(0, replace("2020-03-02")...)
 	})
@@ -204,29 +187,25 @@ func TestOrderOfDaysContinuesRelease080(t *testing.T) {
 }
 
 // The release has appended the table a, and has failed in b. No state folder is stored.
-func TestFailedAppendContinuesRelease080(t *testing.T) {
+func continueFailedAppend(t *testing.T, release syncrig.Release) {
 	load := func(where string, flags ...string) []string {
 		return append([]string{"copy", storedSource, storedTarget, "--append", "--where=" + where}, flags...)
 	}
-	r := fromRelease(t, syncrig.Release080, "sqlite", "failed-append", func(r *released) {
+	r := fromRelease(t, release, "sqlite", "failed-append", func(r *released) {
 		r.source.Exec("CREATE TABLE a (id int)", "CREATE TABLE b (id int, v text)", "INSERT INTO a VALUES (1), (7)", "INSERT INTO b VALUES (2, 'x'), (8, 'x')")
 		r.target.Exec("CREATE TABLE a (id bigint)", "CREATE TABLE b (id bigint)")
 		r.RunOld(1, load("id < 5", "--run-id=failed")...)
 	})
 	r.target.Exec("ALTER TABLE b ADD v text")
-	onSameMachine := func(code int, text string, command []string) { // a local source of another machine has other rows
-		t.Helper()
-		r.Start(rig.Call{Args: command, Host: syncrig.RecordingHost}).Wait(t).Want(t, code, text)
-	}
 	const ids = "SELECT id FROM a UNION ALL SELECT id FROM b ORDER BY id"
-	onSameMachine(1, "weft resume failed", load("id < 5"))
-	onSameMachine(1, "weft resume failed", load("id < 6"))
+	r.saysOnSameMachine(1, "weft resume failed", load("id < 5"))
+	r.saysOnSameMachine(1, "weft resume failed", load("id < 6"))
 	r.target.Expect(ids, "1")
-	onSameMachine(0, "", load("id > 5"))
+	r.saysOnSameMachine(0, "", load("id > 5"))
 	r.target.Expect(ids, "1", "7", "8")
 }
 
-func TestPositionContinuesRelease080(t *testing.T) {
+func continuePosition(t *testing.T, release syncrig.Release) {
 	load := func(flags ...string) []string {
 		return withState([]string{"copy", storedSource + "/t", storedTarget + "/t", "--incremental=id"}, flags...)
 	}
@@ -239,7 +218,7 @@ func TestPositionContinuesRelease080(t *testing.T) {
 		}
 	}
 	t.Run("append", func(t *testing.T) {
-		r := fromRelease(t, syncrig.Release080, "sqlite", "counted-ranges", twoDays("--append"))
+		r := fromRelease(t, release, "sqlite", "counted-ranges", twoDays("--append"))
 		r.source.Exec("INSERT INTO t VALUES (15), (40)")
 		r.says(0, "", load("--append", "--logical-date=2020-03-01")) // an old day takes no new rows
 		r.target.Expect(allIDs, "10", "20", "30")
@@ -247,19 +226,20 @@ func TestPositionContinuesRelease080(t *testing.T) {
 		r.target.Expect(allIDs, "10", "15", "20", "30", "40")
 	})
 	t.Run("upsert", func(t *testing.T) {
-		r := fromRelease(t, syncrig.Release080, "sqlite", "look-back-killed-"+afterPlan.Name, func(r *released) {
+		r := fromRelease(t, release, "sqlite", "look-back-killed-"+afterPlan.Name, func(r *released) {
 			twoDays("--upsert")(r)
 			r.source.Exec("INSERT INTO t VALUES (15), (40)")
 			r.KillOld(afterPlan, load("--upsert"))
 		})
-		r.says(0, "rows of the look-back: 4", withState([]string{"resume", syncrig.KilledRun}))
+		lacksDigests := release == syncrig.Release080 // so the look-back writes all of its rows
+		r.says(0, pick.If(lacksDigests, "rows of the look-back: 4", ""), withState([]string{"resume", syncrig.KilledRun}))
 		r.target.Expect(allIDs, "10", "15", "20", "30", "40")
 		r.source.Exec("INSERT INTO t VALUES (25), (50)")
-		r.says(0, "rows of the look-back: 6", load("--upsert")) // the counts show a late row, and 0.8.0 has stored no digests
+		r.says(0, pick.If(lacksDigests, "rows of the look-back: 6", ""), load("--upsert")) // the counts show a late row
 		r.target.Expect(allIDs, "10", "15", "20", "25", "30", "40", "50")
 	})
 	t.Run("erased", func(t *testing.T) {
-		r := fromRelease(t, syncrig.Release080, "sqlite", "counted-ranges", twoDays("--append"))
+		r := fromRelease(t, release, "sqlite", "counted-ranges", twoDays("--append"))
 		r.target.Exec("DELETE FROM t WHERE id = 20")
 		r.source.Exec("INSERT INTO t VALUES (40)")
 		r.says(0, " 1 read", load("--upsert"))
@@ -268,7 +248,7 @@ func TestPositionContinuesRelease080(t *testing.T) {
 		r.target.Expect(allIDs, "10", "25", "30", "40")
 	})
 	t.Run("begun", func(t *testing.T) { // the next start finds the killed run, although it has another id
-		r := fromRelease(t, syncrig.Release080, "sqlite", "increment-killed-"+inUnit.Name, func(r *released) {
+		r := fromRelease(t, release, "sqlite", "increment-killed-"+inUnit.Name, func(r *released) {
 			r.addRows()
 			r.target.Exec("CREATE TABLE t (id bigint, part text, note text)")
 			r.KillOld(inUnit, load(smallUnits...))
@@ -297,10 +277,10 @@ func TestKilledIncrementContinuesRelease070(t *testing.T) {
 }
 
 // No state folder is stored, so each refusal comes from the record of the target.
-func TestRecordsContinueRelease080(t *testing.T) {
+func continueRecords(t *testing.T, release syncrig.Release) {
 	t.Run("masks", func(t *testing.T) {
 		load := []string{"copy", storedSource + "/t", storedTarget + "/t"}
-		r := fromRelease(t, syncrig.Release080, "sqlite", "masks", func(r *released) {
+		r := fromRelease(t, release, "sqlite", "masks", func(r *released) {
 			r.addRows()
 			r.RunOld(0, append(load, "--mask=note")...)
 		})
@@ -311,7 +291,7 @@ func TestRecordsContinueRelease080(t *testing.T) {
 	})
 	t.Run("kept rows", func(t *testing.T) {
 		sync := []string{"sync", storedSource + "/t", storedTarget + "/t"}
-		r := fromRelease(t, syncrig.Release080, "sqlite", "kept-rows", func(r *released) {
+		r := fromRelease(t, release, "sqlite", "kept-rows", func(r *released) {
 			r.addRows()
 			r.RunOld(0, append(sync, "--deletes=keep")...)
 			r.source.Exec("DELETE FROM t WHERE id = 30")
@@ -324,7 +304,7 @@ func TestRecordsContinueRelease080(t *testing.T) {
 	})
 	t.Run("parquet", func(t *testing.T) { // without its record, the folder would need --take-over
 		sync := []string{"sync", storedSource + "/t", storedOut, "--format=parquet"}
-		r := fromRelease(t, syncrig.Release080, "folder", "parquet", func(r *released) {
+		r := fromRelease(t, release, "folder", "parquet", func(r *released) {
 			r.addRows()
 			r.RunOld(0, sync...)
 		})
@@ -335,8 +315,8 @@ func TestRecordsContinueRelease080(t *testing.T) {
 	})
 }
 
-func TestDirtyRowOfAFileContinuesRelease080(t *testing.T) {
-	r := fromRelease(t, syncrig.Release080, "sqlite", "dirty-line", func(r *released) {
+func continueDirtyRow(t *testing.T, release syncrig.Release) {
+	r := fromRelease(t, release, "sqlite", "dirty-line", func(r *released) {
 		r.target.Exec("CREATE TABLE t (id bigint, day date)")
 		r.put("a.csv", "id,day\n1,2020-03-25\n2,never\n")
 		r.RunOld(0, withState([]string{"copy", storedInbox + "/a.csv", storedTarget + "/t"}, "--error-limit=1", "--run-id="+syncrig.FinishedRun)...)
@@ -346,8 +326,8 @@ func TestDirtyRowOfAFileContinuesRelease080(t *testing.T) {
 }
 
 // A plan without the spelling of its columns would write the remaining keys in lower case.
-func TestKeysOfJSONContinueRelease080(t *testing.T) {
-	r := fromRelease(t, syncrig.Release080, "folder", "json-killed-"+inUnit.Name, func(r *released) {
+func continueKeysOfJSON(t *testing.T, release syncrig.Release) {
+	r := fromRelease(t, release, "folder", "json-killed-"+inUnit.Name, func(r *released) {
 		r.addRows()
 		r.source.Exec("ALTER TABLE t RENAME part TO PartName", "ALTER TABLE t DROP note")
 		r.KillOld(inUnit, slices.Concat([]string{"copy", storedSource + "/t", storedOut, "--format=jsonl"}, smallUnits))

@@ -1,6 +1,9 @@
 package ledger
 
 import (
+	"bytes"
+	"compress/gzip"
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -9,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
@@ -58,6 +62,16 @@ func (r *released) put(name, text string) {
 	r.setFileTime(name)
 }
 
+// compress replaces a file of the inbox, as gzip does.
+func (r *released) compress(name string) {
+	plain := filepath.Join(r.Dir, "in", name)
+	var packed bytes.Buffer
+	w := gzip.NewWriter(&packed)
+	dbrig.Must(w.Write(dbrig.Must(os.ReadFile(plain))(r.t)))(r.t)
+	dbrig.Must(0, errors.Join(w.Close(), os.Remove(plain)))(r.t)
+	r.put(name+".gz", packed.String())
+}
+
 // setFileTime gives a file the same time in each test. weft knows a file by its time, and Unpack does not keep that.
 func (r *released) setFileTime(name string) {
 	at := time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -73,6 +87,20 @@ func withState(command []string, flags ...string) []string {
 func (r *released) says(code int, text string, command []string, flags ...string) {
 	r.t.Helper()
 	r.Run(slices.Concat(command, flags)...).Want(r.t, code, text)
+}
+
+// saysOnSameMachine is says on the machine of the release, because a local source of another machine has other rows.
+// It needs user namespaces, so its tests cannot be short ones.
+func (r *released) saysOnSameMachine(code int, text string, command []string) {
+	r.t.Helper()
+	r.Start(rig.Call{Args: command, Host: syncrig.RecordingHost}).Wait(r.t).Want(r.t, code, text)
+}
+
+// fails runs today's program, and expects a text and any exit code but 0.
+func (r *released) fails(text string, command []string, flags ...string) {
+	r.t.Helper()
+	got := r.Run(slices.Concat(command, flags)...)
+	got.Want(r.t, max(got.Code, 1), text)
 }
 
 func (r *released) resume() {

@@ -84,8 +84,11 @@ func recordTeam(r *released) {
 	_ = server.Wait() // its exit code names the signal
 }
 
-func TestTeamContinuesRelease080(t *testing.T) {
-	r := fromRelease(t, syncrig.Release080, "team", "server", recordTeam)
+func TestTeamContinuesRelease080(t *testing.T) { continueTeam(t, syncrig.Release080) }
+func TestTeamContinuesRelease090(t *testing.T) { continueTeam(t, syncrig.Release090) }
+
+func continueTeam(t *testing.T, release syncrig.Release) {
+	r := fromRelease(t, release, "team", "server", recordTeam)
 	dbrig.Must(0, os.Chmod(r.Dir+"/.weft-team", 0o700))(t) // Unpack does not keep modes
 	s := newTeamServer(r)
 	r.Start(rig.Call{Args: s.command()})

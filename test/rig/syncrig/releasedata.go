@@ -32,6 +32,7 @@ var (
 	Release060 = newRelease("0.6.0")
 	Release070 = newRelease("0.7.0")
 	Release080 = newRelease("0.8.0")
+	Release090 = newRelease("0.9.0")
 )
 
 func newRelease(version string) Release {
@@ -90,10 +91,14 @@ func (f *StoredFolder) OldCommand(args ...string) *exec.Cmd {
 // RecordingHost is the name of the machine on which a release seems to run.
 const RecordingHost = "host"
 
-// commandOf hides the name and the boot id of this machine. A ledger has both in compressed texts, where Pack cannot
-// replace them. Tests would then behave differently on the machine that has recorded their data.
+// recordingFolder is where a release seems to have its working folder.
+const recordingFolder = "/srv"
+
+// commandOf hides the name and the boot id of this machine, and the path of the folder. A ledger has them in compressed texts,
+// where Pack cannot replace them. Tests would then behave differently on the machine that has recorded their data.
 func (f *StoredFolder) commandOf(program string, args []string) *exec.Cmd {
-	const script = `hostname ` + RecordingHost + ` && mount --bind "$0" /proc/sys/kernel/random/boot_id && exec "$@"`
+	const script = `hostname ` + RecordingHost + ` && mount --bind "$0" /proc/sys/kernel/random/boot_id && ` +
+		`mount --bind . ` + recordingFolder + ` && cd ` + recordingFolder + ` && exec "$@"`
 	boot := rig.File(f.t, "boot_id", "boot\n")
 	cmd := exec.CommandContext(f.t.Context(), "unshare", append([]string{"--map-root-user", "--uts", "--mount", "sh", "-c", script, boot, program}, args...)...)
 	cmd.Dir, cmd.Env = f.Dir, []string{"HOME=" + f.t.TempDir()}
@@ -142,7 +147,7 @@ var ownerProcess = regexp.MustCompile(`(process \d+ on |"machine": ?")[^"]+`)
 
 // Pack stores the folder in testdata, without the names of this machine.
 func (f *StoredFolder) Pack() {
-	f.EditJSON(strings.NewReplacer(f.Dir, "{folder}").Replace)
+	f.EditJSON(strings.NewReplacer(f.Dir, "{folder}", recordingFolder, "{folder}").Replace)
 	f.must(filepath.WalkDir(f.Dir, func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
