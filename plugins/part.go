@@ -34,11 +34,16 @@ const (
 )
 
 // SplitPartition divides the entries of a setting partition into the Part and all others, such as "region" or "day(created)".
+// It refuses a value for anything but a name, as in toDate(at)=2026-03-01. A writer would take that entry for the layout of a
+// new table, and load the whole target.
 func SplitPartition(entries []string) (part Part, others []string, _ error) {
+	var scanner expressionScanner // a flag cuts an expression at its commas, so one may go on in the next entry
 	for _, entry := range entries {
 		column, value, isValue := cutPartValue(entry)
 		isUnsafe := func(r rune) bool { return unicode.IsControl(r) || strings.ContainsRune(`'"\/`, r) }
 		switch {
+		case !isValue && scanner.givesValue(entry):
+			return nil, nil, fmt.Errorf("%.100q is not COLUMN=VALUE: only the name of a column can have a value, and no expression", entry)
 		case !isValue:
 			others = append(others, entry)
 		case value == "":
@@ -70,6 +75,33 @@ func cutPartValue(entry string) (column, value string, isValue bool) {
 	column, value, isValue = strings.Cut(entry, "=")
 	isNoName := func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	return column, value, isValue && column != "" && !strings.ContainsFunc(column, isNoName) && !strings.HasPrefix(value, "=")
+}
+
+// expressionScanner follows the parentheses and quotes of an expression.
+type expressionScanner struct {
+	depth    int
+	isQuoted bool
+}
+
+// givesValue reports whether the next piece of the expression has a single = outside of all parentheses and quotes.
+func (s *expressionScanner) givesValue(piece string) bool {
+	for i, r := range piece {
+		switch {
+		case r == '\'':
+			s.isQuoted = !s.isQuoted
+		case s.isQuoted:
+		case r == '(':
+			s.depth++
+		case r == ')':
+			s.depth--
+		case r == '=' && s.depth <= 0:
+			isOperator := strings.HasPrefix(piece[i+1:], "=") || i > 0 && strings.ContainsRune("=!<>", rune(piece[i-1]))
+			if !isOperator {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // Has reports whether the part gives a column its value. Case does not count.

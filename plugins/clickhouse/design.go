@@ -113,6 +113,12 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 		return nil, nil, err
 	}
 	for i, c := range wanted {
+		if c.isComputed() {
+			target = append(target, leftOut(source[i], c))
+			text := fmt.Sprintf("%s computes the column %q, so the run leaves it out", w.subject(), c.name)
+			found = append(found, plugins.Finding{Severity: plugins.Note, Reason: plugins.ReasonSchema, Text: text})
+			continue
+		}
 		stored, err := w.typeOf(c)
 		if err != nil {
 			return nil, nil, err

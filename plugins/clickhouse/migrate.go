@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -80,6 +78,9 @@ func (m *migrator) complete(ctx context.Context) (written []column, _ []plugins.
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := m.checkComputed(); err != nil {
+		return nil, nil, err
+	}
 	m.applySteps()
 	if err := m.planVersions(); err != nil {
 		return nil, nil, err
@@ -112,11 +113,11 @@ func (m *migrator) complete(ctx context.Context) (written []column, _ []plugins.
 	if err == nil {
 		err = m.checkExpiry(ctx)
 	}
-	if len(w.config.expressions) > 0 && compact(unwrapped(t.partitionKey, "")) != compact(strings.Join(plugins.PartitionColumns(w.config.Partition), ",")) {
-		text := fmt.Sprintf("%s exists, so it keeps its PARTITION BY (%s)", w.subject(), t.partitionKey)
-		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "partition", Text: text, Hint: "remove the setting, or " + schemachange.DropHint(w.setup.Migration)})
+	if err != nil {
+		return nil, nil, err
 	}
-	return written, slices.Concat(unmatched, m.plan.Findings, found, lost), err
+	layout, err := w.checkLayout(ctx, t)
+	return written, slices.Concat(unmatched, m.plan.Findings, found, layout, lost), err
 }
 
 func (m *migrator) makeRequest() {
@@ -162,6 +163,11 @@ func (m *migrator) setWanted(key []string) {
 			m.wanted[i].typeName = withoutNull(c.typeName)
 		}
 	}
+	for i, c := range m.wanted {
+		if at := indexOf(m.table.columns, c.name); at >= 0 && m.table.columns[at].isComputed() {
+			m.wanted[i] = m.table.columns[at] // it gets no values, so it follows no type
+		}
+	}
 	m.driver.SetWanted(outline(m.wanted, key))
 }
 
@@ -199,10 +205,7 @@ func (m *migrator) mayChange() bool {
 
 func (m *migrator) checkColumns() error {
 	for _, c := range m.wanted {
-		switch at := indexOf(m.table.columns, c.name); {
-		case at >= 0 && m.table.columns[at].isComputed():
-			return fault.Fatal(plugins.ReasonSchema, remedy.Hint("leave it out with %s", remedy.Drop), "the server computes the column %q of %s", c.name, m.subject())
-		case at < 0 && !m.mayChange():
+		if indexOf(m.table.columns, c.name) < 0 && !m.mayChange() {
 			return m.driver.RefuseNewColumn(c.name)
 		}
 	}

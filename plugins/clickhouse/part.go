@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -66,9 +67,74 @@ func (w *writer) checkPart(t *table, source []plugins.Column, written []column) 
 		return fault.Fatal(plugins.ReasonConfig, "sync the partition into a MergeTree", "%s is a ReplacingMergeTree, so the rows of one partition could replace those of another", w.subject())
 	case t != nil && t.isVersioned():
 		return fault.Fatal(plugins.ReasonConfig, "load the partition into another table", "a sync with --by keeps the versions of the rows in %s, so no run can replace a part of it", w.subject())
+	case t != nil && t.mergesAcross(w.config.part) != "":
+		name := identifier(t.mergesAcross(w.config.part))
+		return fault.Fatal(plugins.ReasonConfig, remedy.Hint("load a table that has %s in its ORDER BY or PARTITION BY. To let the server merge the rows of all partitions, use %s", name, remedy.Append),
+			"%s is a %s whose keys lack the column %s, so the rows of the partition %s could replace those of another", w.subject(), t.engine, name, w.config.part)
 	}
 	_, err := w.partCondition(w.config.part, written)
 	return err
+}
+
+// mergesAcross returns a column of the part whose values the engine does not keep apart when it merges rows; "" if there is none.
+// Rows merge if they have one partition and one sorting key.
+func (t *table) mergesAcross(part plugins.Part) string {
+	if !t.mergesRows() {
+		return ""
+	}
+	keys := slices.Concat(expressionsOf(t.sortingKey), expressionsOf(t.partitionKey))
+	for _, v := range part {
+		at := indexOf(t.columns, v.Column)
+		if at < 0 || !slices.ContainsFunc(keys, t.columns[at].isToldApartBy) {
+			return v.Column
+		}
+	}
+	return ""
+}
+
+// isToldApartBy reports whether an expression of a key has another result for each value of the column.
+func (c column) isToldApartBy(expression string) bool {
+	functions := []string{"", "toString", "assumeNotNull"}
+	if name := unwrapped(withoutNull(c.typeName), "LowCardinality"); name == "Date" || name == "Date32" {
+		functions = append(functions, "toDate", "toDate32", "toYYYYMMDD", "toStartOfDay")
+	}
+	return slices.ContainsFunc(functions, func(f string) bool { return unquoted(unwrapped(expression, f)) == c.name })
+}
+
+// checkLayout compares the expressions in the setting partition with the PARTITION BY of an existing table. Any other text, such as
+// 202603 or at >= today(), may be meant as the part to replace. So a run that would remove the rows outside of it is refused.
+func (w *writer) checkLayout(ctx context.Context, t *table) ([]plugins.Finding, error) {
+	if len(w.config.expressions) == 0 {
+		return nil, nil
+	}
+	if isSame, err := w.isSameKey(ctx, w.config.partitionBy(), t.partitionKey); isSame || err != nil {
+		return nil, err
+	}
+	if w.config.WriteMode == modeAppend || w.setup.Migration.Rebuild {
+		text := fmt.Sprintf("%s exists, so it keeps its PARTITION BY (%s)", w.subject(), t.partitionKey)
+		return []plugins.Finding{{Severity: plugins.Warn, Key: "partition", Text: text, Hint: "remove the setting, or " + schemachange.DropHint(w.setup.Migration)}}, nil
+	}
+	return nil, fault.Fatal(plugins.ReasonConfig, "to replace one part, name a column with its value, as in day=2026-03-01. To replace all rows, leave out partition",
+		"the partition %.100q is neither COLUMN=VALUE nor the PARTITION BY (%s) of %s", strings.Join(w.config.expressions, ","), t.partitionKey, w.subject())
+}
+
+// isSameKey compares two lists of expressions. The server stores a key in its own spelling, so it is asked if the texts differ.
+func (w *writer) isSameKey(ctx context.Context, given, stored string) (bool, error) {
+	given, stored = strings.Join(expressionsOf(given), ", "), strings.Join(expressionsOf(stored), ", ")
+	if isSame := compact(given) == compact(stored); isSame || stored == "" {
+		return isSame, nil
+	}
+	var names [2][]string
+	for i, key := range []string{given, stored} {
+		columns, err := w.describe(ctx, fmt.Sprintf("(SELECT %s FROM %s)", key, identifier(w.Table)))
+		if err != nil && plugins.ClassOf(err) != plugins.Transient && ctx.Err() == nil {
+			return false, nil // the text is no expression of this table
+		} else if err != nil {
+			return false, err
+		}
+		names[i] = mapped(columns, func(c column) string { return c.name })
+	}
+	return slices.Equal(names[0], names[1]), nil
 }
 
 // countInPart counts the rows of the part, up to a limit.

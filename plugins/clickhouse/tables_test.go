@@ -21,9 +21,28 @@ func TestReaderTakesFinalRowsAndComputedColumns(t *testing.T) {
 		d.want("SELECT * FROM b", "1\t2\t4\t6")
 		d.copy("a", "c", direct, "--reader=final=false").Want(t, 0)
 		d.want("SELECT count() FROM c", "2")
-		d.copy("b", "a", "--append").Want(t, 2, "--drop")
+		d.copy("b", "a", "--append", "--column=m=m + 1").Want(t, 2, "--drop m")
 		d.copy("b", "a", "--append", "--drop=m,l").Want(t, 0)
 	}
+}
+
+func TestCopyLeavesOutWhatTheTargetComputes(t *testing.T) {
+	t.Parallel()
+	d := newDatabase(t, current, `CREATE TABLE a (id Int64, day Date MATERIALIZED toDate(at), at DateTime, next Int64 ALIAS id + 1, s String)
+		ENGINE = MergeTree PARTITION BY day ORDER BY id`, "CREATE TABLE b AS a", "INSERT INTO a VALUES (1, '2026-12-01 10:00:00', 'x')")
+	before := d.definition("b")
+	for _, flags := range [][]string{nil, {"--replace"}, {"--replace", direct}} {
+		d.copy("a", "b", flags...).Want(t, 0)
+		d.want("SELECT id, day, next, s FROM b", "1\t2026-12-01\t2\tx")
+	}
+	d.copy("a", "b", "--replace", verified).Want(t, 0)
+	d.want("SHOW TABLES LIKE 'weft_stage%'", "")
+	if after := d.definition("b"); after != before {
+		t.Errorf("the table has become %s", after)
+	}
+	weft(t, "sync", d.url("a"), d.url("b"), "--take-over").Want(t, 2, "--drop day,next")
+	weft(t, "sync", d.url("a"), d.url("b"), "--take-over", "--drop=day,next").Want(t, 0)
+	d.wantSame("a", "b")
 }
 
 func TestLaterLoadWinsInAReplacingTable(t *testing.T) {

@@ -40,7 +40,9 @@ type writer struct {
 	// isPlanning says that Map was called.
 	isPlanning bool
 
-	attempt   plugins.Attempt
+	attempt plugins.Attempt
+	// written has the places of the attempt's columns in a batch; nil unless the table computes some of the others.
+	written   []int
 	types     []*valueType
 	converter *special.BatchConverter
 	refused   plugins.Refusals
@@ -75,6 +77,7 @@ func (w *writer) isStaged() bool { return w.design.Direct == "" }
 // Open implements plugins.Writer.
 func (w *writer) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manifest, err error) {
 	w.insert.abandon()
+	a, w.written = withoutComputed(a)
 	w.attempt, w.request, w.into, w.unitBytes = a, w.request[:0], "", 0
 	if w.converter, err = special.NewBatchConverter(a.Columns, a.Target, plugins.Setup{Zone: w.setup.Zone}); err != nil {
 		return nil, err
@@ -129,6 +132,9 @@ func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
 		return err
 	}
 	garbage.Limit()
+	if w.written != nil {
+		defer narrow(b, w.written)()
+	}
 	w.refused.Reset(b.Rows)
 	w.converter.Convert(b, &w.refused)
 	if err := w.limitDates(ctx, b); err != nil {
@@ -229,6 +235,9 @@ func (w *writer) Reread(ctx context.Context, unit plugins.Manifest, columns []pl
 	isDefaulted := func(a plugins.Adjustment) bool { return a.Change == defaultForNull }
 	if unit.Notes != nil && slices.ContainsFunc(unit.Notes.Adjusted, isDefaulted) || slices.ContainsFunc(columns, isJSONColumn) {
 		return nil, split, fmt.Errorf("the server has computed a DEFAULT, or has rewritten a value of the type JSON: %w", plugins.ErrNotReadable)
+	}
+	if slices.ContainsFunc(columns, isLeftOut) {
+		return nil, split, fmt.Errorf("the server has computed a column of the job: %w", plugins.ErrNotReadable)
 	}
 	if config.Table = cmp.Or(unit.Store, w.model()); unit.Store == "" {
 		config.Where = "0"
