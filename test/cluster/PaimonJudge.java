@@ -112,6 +112,7 @@ public class PaimonJudge {
           output.addAll(read(table, null));
         }
       }
+      case "options" -> org.apache.paimon.CoreOptions.getOptions().forEach(o -> output.add(o.key() + "=" + (o.hasDefaultValue() ? o.defaultValue() : "")));
       case "check" -> checkFiles();
       case "filters" -> checkFilters();
       default -> throw new IllegalArgumentException(command);

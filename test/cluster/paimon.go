@@ -19,6 +19,10 @@ var (
 	paimonPom string
 	//go:embed PaimonJudge.java
 	paimonJudge string
+	//go:embed paimonhive.xml
+	paimonHivePom string
+	//go:embed PaimonInHive.java
+	paimonInHive string
 	//go:embed pypaimon.txt
 	pyPaimonPackages []byte
 )
@@ -77,6 +81,7 @@ func StartPaimon(ctx context.Context) (_ *Paimon, err error) {
 //	read                                           prints each row as a JSON object; nothing for a missing table
 //	read "scan.tag-name", "name"                   does so with an option, or with "branch"
 //	schema, snapshots, files                       print the schema, each id and kind, or each bucket and level
+//	options                                        prints each option of the library as name=default
 //	check                                          fails unless each key is in its partition and bucket, and in order
 //	filters                                        fails unless a filter for each value finds its row
 func (p *Paimon) Script(ctx context.Context, folder string, commands ...string) (output []string, _ error) {
@@ -99,6 +104,19 @@ func (p *Paimon) Script(ctx context.Context, folder string, commands ...string) 
 
 // Close ends the process.
 func (p *Paimon) Close() error { return p.box.close() }
+
+// PaimonInHive asks the connector of the newest Paimon for Hive 3 one question, and returns the lines of its answer:
+//
+//	options                       each option of Paimon as name=default
+//	serde FOLDER NAMES TYPES...   for each list of types, "accepted" or why the SerDe refuses it as the entry of that table
+func PaimonInHive(ctx context.Context, question ...string) ([]string, error) {
+	java, err := JavaProgram(ctx, paimonHivePom, "PaimonInHive", paimonInHive)
+	if err != nil {
+		return nil, err
+	}
+	answer, err := commandOutput(ctx, "", os.Environ(), append(java, question...)...)
+	return strings.Split(strings.TrimSpace(string(answer)), "\n"), err
+}
 
 // PyPaimon returns an interpreter that has pypaimon.
 func PyPaimon(ctx context.Context) (string, error) { return pythonWith(ctx, pyPaimonPackages) }

@@ -199,10 +199,14 @@ func (t *table) create(ctx context.Context, s *schema) error {
 	} else if isListed {
 		return nil
 	}
-	storage := metastore.Text(t.root, ",", hiveColumns(s), nil)
+	columns, err := t.columnsToList(ctx, s, nil)
+	if err != nil {
+		return err
+	}
+	storage := metastore.Text(t.root, ",", columns, nil)
 	storage.InputFormat, storage.OutputFormat, storage.Serializer = inputFormat, hivePackage+"mapred.PaimonOutputFormat", hivePackage+"PaimonSerDe"
 	t.root = "" // the metastore decides, also if another run has been faster
-	_, err := t.Client.EnsureTable(ctx, &metastore.Table{Database: t.Database, Name: t.Table, Owner: t.Client.User(), Storage: storage,
+	_, err = t.Client.EnsureTable(ctx, &metastore.Table{Database: t.Database, Name: t.Table, Owner: t.Client.User(), Storage: storage,
 		Parameters: map[string]string{"table_type": "PAIMON", "storage_handler": hivePackage + "PaimonStorageHandler"}})
 	return err
 }
@@ -231,29 +235,6 @@ func (t *table) chooseRoot(ctx context.Context) error {
 	}
 	return fault.Fatal(plugins.ReasonConfig, "delete that folder, or write to another table",
 		"the metastore lacks %s, but its folder %s has files", t.subject(), root)
-}
-
-// hiveColumns returns the columns as a metastore shows them.
-func hiveColumns(s *schema) (list []metastore.Column) {
-	spell := strings.NewReplacer("time(3)", "string", "timestamp_ltz", "timestamp").Replace
-	for _, f := range s.Fields {
-		tree, _ := f.tree() // the design has accepted it
-		list = append(list, metastore.Column{Name: strings.ToLower(f.Name), Type: spell(tree.String()), Comment: f.Comment})
-	}
-	return list
-}
-
-// showColumns lets the metastore show the columns of a schema. Paimon itself reads them from the folder.
-func (t *table) showColumns(ctx context.Context, s *schema) error {
-	if !t.usesMetastore() {
-		return nil
-	}
-	entry, err := t.Client.Table(ctx, t.Database, t.Table)
-	if err != nil || slices.Equal(entry.Storage.Columns, hiveColumns(s)) {
-		return err
-	}
-	entry.Storage.Columns = hiveColumns(s)
-	return t.Client.AlterColumns(ctx, entry)
 }
 
 // drop removes the table with its files. A folder with another name may have more than the table, so it stays.

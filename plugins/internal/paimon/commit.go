@@ -248,7 +248,7 @@ func (w *writer) commitOnce(ctx context.Context, plan commitPlan, change *plugin
 			return err
 		}
 	}
-	if err := w.showColumns(ctx, w.design.schema); err != nil {
+	if err := w.showColumns(ctx); err != nil {
 		return err
 	}
 	return w.updateRecord(ctx, func(now *record) error {

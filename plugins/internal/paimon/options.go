@@ -77,8 +77,19 @@ func (s *schema) numbers() (n numbers, err error) {
 	return n, err
 }
 
-// limit is an option that weft honours only with one value.
+// limit is an option that weft honours only with one value. Several values with the same effect have a | between them.
 type limit struct{ option, value, why string }
+
+// The reasons that several limits share.
+const (
+	hasOwnFiles       = "the values of some columns are in other files"
+	hasOtherBranch    = "another branch has some of its partitions"
+	showsOlderRows    = "its readers see an older snapshot"
+	showsSomeRows     = "its readers see only some of its rows"
+	mergesHiddenFiles = "its readers merge files that are not compacted yet"
+	ignoresDeletes    = "a delete does not count"
+	hasIndex          = "weft does not maintain that index"
+)
 
 // limitsOfAll apply to the reader and the writer.
 var limitsOfAll = []limit{
@@ -88,20 +99,53 @@ var limitsOfAll = []limit{
 	{"data-evolution.enabled", "false", "the columns of a row may be in several files"},
 	{"upsert-key", "", "rows without a primary key may replace each other"},
 	{"query-auth.enabled", "false", "a catalog must allow each query"},
+	{"chain-table.enabled", "false", "other branches have some of its rows"},
+	{"scan.primary-branch", "", "the partitions of another branch replace its own"},
+	{"pk-clustering-override", "false", "its files are not sorted by the key"},
+	{"blob-field", "", hasOwnFiles},
+	{"blob-descriptor-field", "", hasOwnFiles},
+	{"blob.stored-descriptor-fields", "", hasOwnFiles},
+	{"blob-view-field", "", hasOwnFiles},
+	{"vector-field", "", hasOwnFiles},
+	{"vector.file.format", "", hasOwnFiles},
+	{"video-frame-field", "", hasOwnFiles},
 }
 
 var limitsOfReader = []limit{
-	{"scan.fallback-branch", "", "another branch has some of its partitions"},
-	{"scan.snapshot-id", "", "its readers see an older snapshot"},
-	{"scan.tag-name", "", "its readers see an older snapshot"},
+	{"scan.fallback-branch", "", hasOtherBranch},
+	{"scan.fallback-snapshot-branch", "", hasOtherBranch},
+	{"scan.fallback-delta-branch", "", hasOtherBranch},
+	{"scan.snapshot-id", "", showsOlderRows},
+	{"scan.tag-name", "", showsOlderRows},
+	{"scan.version", "", showsOlderRows},
+	{"scan.timestamp", "", showsOlderRows},
+	{"scan.timestamp-millis", "", showsOlderRows},
+	{"log.scan.timestamp-millis", "", showsOlderRows},
+	{"scan.watermark", "", showsOlderRows},
+	{"scan.mode", "default|latest|latest-full|full", showsOlderRows},
+	{"log.scan", "default|latest|latest-full|full", showsOlderRows},
+	{"scan.bucket", "", showsSomeRows},
+	{"scan.creation-time-millis", "", showsSomeRows},
+	{"scan.file-creation-time-millis", "", showsSomeRows},
+	{"incremental-between", "", showsSomeRows},
+	{"incremental-between-timestamp", "", showsSomeRows},
+	{"incremental-to-auto-tag", "", showsSomeRows},
+	{"batch-scan-mode", "none", mergesHiddenFiles},
+	{"deletion-vectors.merge-on-read", "false", mergesHiddenFiles},
+	{"postpone.merge-on-read", "false", mergesHiddenFiles},
+	{"key-value.sequence_number.enabled", "false", "its readers get a further column"},
 }
 
 // limitsOfMerging apply where the versions of a key must be merged.
 var limitsOfMerging = []limit{
 	{"merge-engine", "deduplicate", "a row does not simply replace the old one"},
 	{"sequence.field", "", "a column decides which version of a row counts"},
-	{"ignore-delete", "false", "a delete does not count"},
-	{"deduplicate.ignore-delete", "false", "a delete does not count"},
+	{"sequence.snapshot-ordering", "false", "the snapshots decide which version of a row counts"},
+	{"primary-key.nullable", "false", "weft cannot order a key with NULL"},
+	{"ignore-delete", "false", ignoresDeletes},
+	{"deduplicate.ignore-delete", "false", ignoresDeletes},
+	{"first-row.ignore-delete", "false", ignoresDeletes},
+	{"partial-update.ignore-delete", "false", ignoresDeletes},
 }
 
 var limitsOfWriter = []limit{
@@ -114,6 +158,16 @@ var limitsOfWriter = []limit{
 	{"metadata.iceberg.storage", "disabled", "readers of Iceberg would miss the commits of weft"},
 	{"tag.automatic-creation", "none", "weft creates no tags"},
 	{"commit.callbacks", "", "weft calls no classes of Java"},
+	{"log.system", "none", "streaming readers expect the rows in another system"},
+	{"write.sequence-number-init-mode", "scan", "Paimon's writers would not see the sequence numbers of weft"},
+	{"manifest.sidecar.enabled", "false", hasIndex},
+	{"manifest-sort.enabled", "false", "weft does not keep the order of the manifests"},
+	{"pk-bitmap.index.columns", "", hasIndex},
+	{"pk-btree.index.columns", "", hasIndex},
+	{"pk-fm.index.columns", "", hasIndex},
+	{"pk-full-text.index.columns", "", hasIndex},
+	{"pk-multivalue.index.columns", "", hasIndex},
+	{"pk-vector.index.columns", "", hasIndex},
 }
 
 // vectorsOption hides the files of level 0 in a table with a key.
@@ -122,7 +176,7 @@ const vectorsOption = "deletion-vectors.enabled"
 // check refuses the first option that has another value than its limit.
 func (s *schema) check(subject, hint string, limits ...limit) error {
 	for _, l := range limits {
-		if !s.is(l.option, l.value) {
+		if !slices.ContainsFunc(strings.Split(l.value, "|"), func(value string) bool { return s.is(l.option, value) }) {
 			return fault.Fatal(plugins.ReasonSchema, hint, "%s has the option %s=%.100s: %s", subject, l.option, s.Options[l.option], l.why)
 		}
 	}
@@ -145,7 +199,7 @@ func (l *layout) checkWritable(subject string) error {
 	} else if len(l.bucketKey.columns) == 0 {
 		limits = append(limits, limit{"bucket", "-1", "a table without a key also needs bucket-key"})
 	}
-	if err := l.check(subject, hint, limits...); err != nil {
+	if err := cmp.Or(l.check(subject, hint, limits...), l.checkClassified(subject)); err != nil {
 		return err
 	}
 	for _, name := range l.PartitionKeys {

@@ -64,7 +64,7 @@ func (r *reader) selection(ctx context.Context) (s selection, err error) {
 	if s.schema, err = r.latestSchema(ctx); s.schema == nil {
 		return s, cmp.Or(err, fault.Fatal(plugins.ReasonNotFound, "check its name and its catalog", "%s does not exist", r.subject()))
 	}
-	if err := s.check(r.subject(), "", slices.Concat(limitsOfAll, limitsOfReader)...); err != nil {
+	if err := cmp.Or(s.check(r.subject(), "", slices.Concat(limitsOfAll, limitsOfReader)...), s.checkClassified(r.subject())); err != nil {
 		return s, err
 	}
 	if s.pinned, err = r.findSnapshot(ctx); err != nil {
