@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -34,6 +35,31 @@ func (t *Target) NewestOfOtherDay(ctx context.Context, most int, accept func(nam
 			continue
 		}
 		if files, err := t.ofDay(day.Name).NewestFiles(ctx, most, accept); err != nil || len(files) > 0 {
+			return files, err
+		}
+	}
+	return nil, nil
+}
+
+// NewestOfOtherPartition is NewestKept for a folder beside the target, if both have names such as region=cn. It tries only a few.
+func (t *Target) NewestOfOtherPartition(ctx context.Context, most int, accept func(name string) bool) ([]filesource.File, error) {
+	if err := t.openFS(ctx); err != nil {
+		return nil, err
+	}
+	parent, own := path.Split(t.at.Name)
+	key, _, isPartition := strings.Cut(own, "=")
+	if !isPartition {
+		return nil, nil
+	}
+	names, err := t.FoldersAbove(ctx, 1)
+	if err != nil {
+		return nil, err
+	}
+	names = slices.DeleteFunc(names, func(name string) bool { return name == own || !strings.HasPrefix(name, key+"=") })
+	for _, name := range names[:min(most, len(names))] {
+		other := &Target{Settings: t.Settings, fs: t.fs, at: t.at, store: t.store}
+		other.at.Name = parent + name
+		if files, err := other.NewestFiles(ctx, most, accept); err != nil || len(files) > 0 {
 			return files, err
 		}
 	}

@@ -16,8 +16,8 @@ const copyBytes = 1 << 20
 
 // compose is a filetarget.Compose. Each part begins with the byte order mark and the header, which the
 // joined file has only once. It is one compressed stream, because some readers stop after the first.
-func (w *Writer) compose(_ context.Context, file io.Writer, parts []func() (io.ReadCloser, error)) error {
-	empty, err := w.emptyFile()
+func (w *Writer) compose(ctx context.Context, file io.Writer, parts []func() (io.ReadCloser, error)) error {
+	empty, err := w.emptyFile(ctx, len(parts) == 0)
 	if err != nil {
 		return err
 	}
@@ -85,9 +85,12 @@ func sectionOf(part io.Reader) (*io.SectionReader, error) {
 	return io.NewSectionReader(file, 0, size), err
 }
 
-// emptyFile returns the content of a file without rows.
-func (w *Writer) emptyFile() ([]byte, error) {
+// emptyFile returns the content of a file without rows. isPublished says that the file stays, so that the next run takes its types.
+func (w *Writer) emptyFile(ctx context.Context, isPublished bool) ([]byte, error) {
 	target, _, err := w.mapByJob(w.setup.Columns)
+	if err == nil && isPublished {
+		_, err = w.keepInstants(ctx, w.keptFiles(ctx), w.setup.Columns, target)
+	}
 	if err != nil {
 		return nil, err
 	}

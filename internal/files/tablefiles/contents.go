@@ -32,7 +32,7 @@ func (w *Writer) Contents(ctx context.Context) (c plugins.Contents, _ error) {
 	}
 	list, err := w.VisibleFiles(ctx, codec)
 	if err == nil {
-		err = w.readAsNumbers(ctx, columns)
+		err = w.readAsStored(ctx, columns)
 	}
 	if err != nil {
 		return c, err

@@ -104,8 +104,8 @@ func (w *Writer) firstReadable(ctx context.Context, files []filesource.File) (fi
 	return filesource.File{}, nil, nil
 }
 
-// readAsNumbers changes the texts among the columns of mapByJob for which a run has measured a decimal.
-func (w *Writer) readAsNumbers(ctx context.Context, columns []plugins.Column) error {
+// readAsStored changes the columns of mapByJob for which a run has measured a decimal, or has kept an instant.
+func (w *Writer) readAsStored(ctx context.Context, columns []plugins.Column) error {
 	if w.config.typed == nil {
 		return nil
 	}
@@ -119,6 +119,9 @@ func (w *Writer) readAsNumbers(ctx context.Context, columns []plugins.Column) er
 		mayBeMeasured := columns[i].Kind == plugins.KindString && (from.Kind == plugins.KindDecimal || from.Untyped)
 		if mayBeMeasured && at >= 0 && stored[at].Kind == plugins.KindDecimal {
 			columns[i] = plugins.Column{Name: columns[i].Name, Kind: plugins.KindDecimal, Nullable: true, SourceType: "DECIMAL"}
+		}
+		if from.Kind == plugins.KindTimestamp && columns[i].Kind == plugins.KindDatetime && at >= 0 && stored[at].Kind == plugins.KindTimestamp {
+			columns[i].Kind = plugins.KindTimestamp
 		}
 	}
 	return err

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
-	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/parquetfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -31,7 +30,7 @@ func (w *Writer) prefersStandardTimes() bool {
 }
 
 // followTimeForm gives the times of target the form that they have in earlier files.
-func (w *Writer) followTimeForm(ctx context.Context, kept keptFiles, source, target []plugins.Column) error {
+func (w *Writer) followTimeForm(ctx context.Context, kept keptFiles, target []plugins.Column) error {
 	if !w.choosesTimeForm() || !slices.ContainsFunc(target, parquetfile.HasTimes) {
 		return nil
 	}
@@ -43,12 +42,10 @@ func (w *Writer) followTimeForm(ctx context.Context, kept keptFiles, source, tar
 	if err != nil {
 		return err
 	}
-	var stored []plugins.Column
 	for _, f := range files {
 		var hasTimes, isStoredStandard bool
 		err := w.config.typedSource(w.folderSource(), w.setup).WithFile(ctx, f, func(file fileformat.TypedFile) {
 			hasTimes, isStoredStandard = parquetfile.TimeForm(file)
-			stored = file.Columns()
 		})
 		if err != nil && (plugins.ClassOf(err) == plugins.Transient || ctx.Err() != nil) {
 			return err
@@ -59,30 +56,9 @@ func (w *Writer) followTimeForm(ctx context.Context, kept keptFiles, source, tar
 		}
 	}
 	for i, c := range target {
-		at := indexFold(namesOf(stored), c.Name)
-		if isStandard && w.wouldLoseZone(i, source[i], c) && (at < 0 || stored[at].Kind == plugins.KindTimestamp) {
-			target[i].Kind = plugins.KindTimestamp
-			target[i].SourceType = "TIMESTAMP WITH LOCAL TIME ZONE"
-		}
-		target[i].HasStandardTimes = isStandard && parquetfile.HasTimes(target[i])
+		target[i].HasStandardTimes = isStandard && parquetfile.HasTimes(c)
 	}
 	return nil
-}
-
-// wouldLoseZone reports whether weft has chosen a wall clock outside of UTC for the instants of column i. Unlike INT96,
-// INT64 does not store that zone.
-func (w *Writer) wouldLoseZone(i int, from, to plugins.Column) bool {
-	return from.Kind == plugins.KindTimestamp && to.Kind == plugins.KindDatetime && w.declaredType(i) == "" && !hivetype.IsUTC(w.setup.Zone)
-}
-
-// withoutWallClocks removes what mapByJob has said about wall clocks, for the instants that have stayed instants after all.
-func (w *Writer) withoutWallClocks(findings []plugins.Finding, source, target []plugins.Column) []plugins.Finding {
-	for i, to := range target {
-		if w.choosesTimeForm() && source[i].Kind == plugins.KindTimestamp && to.Kind == plugins.KindTimestamp {
-			findings = slices.DeleteFunc(findings, func(f plugins.Finding) bool { return f.Subject == "column "+to.Name })
-		}
-	}
-	return findings
 }
 
 // farTimeWatcher returns what warns of the years that pandas misreads; nil if the job has chosen the form of its times.

@@ -28,7 +28,12 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if err := w.refuseOtherLayout(ctx); err != nil {
 		return nil, nil, err
 	}
-	kept := sync.OnceValues(func() ([]filesource.File, error) { return w.NewestKept(ctx, filesToTry, w.mayHaveFormat) })
+	kept := w.keptFiles(ctx)
+	instants, err := w.keepInstants(ctx, kept, source, target)
+	if err != nil {
+		return nil, nil, err
+	}
+	findings = withoutWallClocks(findings, instants)
 	followed, err := w.followFolder(ctx, kept, source, target)
 	if findings = append(findings, followed...); err == nil {
 		followed, err = w.followEarlierNumbers(ctx, kept, source, target)
@@ -39,13 +44,16 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		findings = append(findings, followed...)
 	}
 	if err == nil {
-		err = w.followTimeForm(ctx, kept, source, target)
-		findings = w.withoutWallClocks(findings, source, target)
+		err = w.followTimeForm(ctx, kept, target)
 	}
 	if !w.config.writesWorkbook() {
 		w.noteBetterTypes(source, target)
 	}
 	return target, append(findings, w.warnOfJSONTexts(source, target)...), err
+}
+
+func (w *Writer) keptFiles(ctx context.Context) keptFiles {
+	return sync.OnceValues(func() ([]filesource.File, error) { return w.NewestKept(ctx, filesToTry, w.mayHaveFormat) })
 }
 
 // mapByJob matches the job's columns with the reader's by position. If the job lists none, it uses the reader's names

@@ -33,6 +33,17 @@ func TimeForm(opened fileformat.TypedFile) (hasTimes, isStandard bool) {
 	return hasTimes, hasTimes
 }
 
+// HasOnlyInt96 reports whether an open file has times, and whether none of them is INT64, with or without a zone.
+func HasOnlyInt96(opened fileformat.TypedFile) (hasInt96 bool) {
+	for _, e := range opened.(*file).meta.Schema {
+		if _, isInt64 := logicalType(e).(*format.TimestampType); isInt64 {
+			return false
+		}
+		hasInt96 = hasInt96 || e.Type.Valid && e.Type.V == format.Int96
+	}
+	return hasInt96
+}
+
 // withTimeForm returns the options of a file with these columns.
 func withTimeForm(o fileformat.TypedOptions, columns []plugins.Column) fileformat.TypedOptions {
 	if slices.ContainsFunc(columns, func(c plugins.Column) bool { return c.HasStandardTimes }) {

@@ -56,7 +56,7 @@ func fieldKinds(r *rand.Rand) []fieldKind {
 			return fmt.Sprintf(format, parts...)
 		}
 	}
-	const decimal, instant = "?::DECIMAL(38,10)", "?::TIMESTAMPTZ::TIMESTAMP"
+	const decimal, instant = "?::DECIMAL(38,10)", "?::TIMESTAMPTZ"
 	return []fieldKind{
 		{Type: "BIGINT", Value: "?::BIGINT", IsLiteral: true, text: func(int) string { return fmt.Sprint(int64(r.Uint64()) >> r.IntN(64)) }},
 		{Type: "DECIMAL", Value: decimal, IsLiteral: true, text: numbers("%d.%02d", 1e6, 99)},
@@ -68,8 +68,8 @@ func fieldKinds(r *rand.Rand) []fieldKind {
 		{Type: "DATE", Value: "strptime(?, '%m/%d/%Y')::DATE", text: times("1/2/2006")},
 		{Type: "TIMESTAMP", Value: "?::TIMESTAMP", text: times("2006-01-02 15:04:05.999999")},
 		{Type: "TIMESTAMP", Value: "strptime(?, '%m/%d/%Y %I:%M:%S %p')", text: times("1/2/2006 3:04:05 PM")},
-		{Type: "TIMESTAMP", Value: instant, text: times("2006-01-02 15:04:05.999-07")},
-		{Type: "TIMESTAMP", Value: instant, text: times(time.RFC3339)},
+		{Type: "TIMESTAMP WITH TIME ZONE", Value: instant, text: times("2006-01-02 15:04:05.999-07")},
+		{Type: "TIMESTAMP WITH TIME ZONE", Value: instant, text: times(time.RFC3339)},
 		{Type: "VARCHAR", Value: "?", text: numbers("0%04d", 9999)},
 		{Type: "VARCHAR", Value: "?", text: numbers("1%02d.1%02d.1%02d.2%02d", 99, 99, 99, 50)},
 		{Type: "VARCHAR", Value: "?", text: oneOf("1.1", "1.10", "1.2", "2.0")},
