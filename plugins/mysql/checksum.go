@@ -70,8 +70,12 @@ func fieldSQL(name string, c plugins.Column, form sqlsum.Form, zero zeroPolicy) 
 		if zero == zeroSpecial {
 			return text
 		}
+		ofZero := pick.If(zero == zeroNull, "''", "NULL")
+		if zero == zeroOnlyNull {
+			ofZero = fmt.Sprintf("IF(YEAR(%[1]s) + MONTH(%[1]s) + DAYOFMONTH(%[1]s) = 0, '', NULL)", name)
+		}
 		return fmt.Sprintf("CASE WHEN MONTH(%[1]s) * DAYOFMONTH(%[1]s) = 0 THEN %[2]s "+
-			"WHEN DAYOFMONTH(%[1]s) <= 28 OR DAYOFMONTH(%[1]s) <= DAYOFMONTH(LAST_DAY(%[1]s)) THEN %[3]s END", name, pick.If(zero == zeroNull, "''", "NULL"), text)
+			"WHEN DAYOFMONTH(%[1]s) <= 28 OR DAYOFMONTH(%[1]s) <= DAYOFMONTH(LAST_DAY(%[1]s)) THEN %[3]s END", name, ofZero, text)
 	case plugins.KindBytes:
 		return "SHA2(" + name + ", 256)"
 	}

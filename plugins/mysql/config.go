@@ -14,7 +14,7 @@ import (
 // docs/reference/databases.md explain every key.
 type Config struct {
 	sqlread.Config
-	ZeroDate string `json:"zeroDate" level:"advanced" values:"null,error,min,keep" doc:"How 0000-00-00 and dates with month or day 0 are read: as NULL, as a dirty row, or as 0001-01-01. keep delivers all dates and datetimes of the job as strings. Without it the URL's zeroDateTimeBehavior decides. Without both they are NULL, except in a sync into MySQL."`
+	ZeroDate string `json:"zeroDate" level:"advanced" values:"null,error,min,keep" doc:"How 0000-00-00 and dates with month or day 0 are read: as NULL, as a dirty row, or as 0001-01-01. keep delivers all dates and datetimes of the job as strings. Without it the URL's zeroDateTimeBehavior decides. Without both 0000-00-00 is NULL and the others are dirty, except in a sync into MySQL."`
 	Protocol string `json:"protocol" level:"advanced" values:"auto,binary,text" doc:"auto is binary, unless the server has no prepared statements. With text a FLOAT has six digits."`
 	sqlsum.Settings
 	changelog.HistorySettings

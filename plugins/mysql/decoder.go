@@ -19,6 +19,8 @@ const (
 	notUTF8
 	// zeroDate: a zero date where the policy says error.
 	zeroDate
+	// partialDate: a date such as 2024-05-00, where the job has no policy.
+	partialDate
 	// noDate: a day that the calendar does not have, such as 30 February.
 	noDate
 	// noNumber: an invalid number, or one with other digits than declared.
@@ -26,10 +28,11 @@ const (
 )
 
 var refusals = map[decodeResult]sqlread.Refusal{
-	notUTF8:  {Code: plugins.RowEncoding, Text: "the bytes are no UTF-8 text"},
-	zeroDate: {Code: plugins.RowConversion, Text: "a zero date, which zeroDate: error refuses"},
-	noDate:   {Code: plugins.RowConversion, Text: "no day of the calendar"},
-	noNumber: {Code: plugins.RowConversion, Text: "not a number of the declared form"},
+	notUTF8:     {Code: plugins.RowEncoding, Text: "the bytes are no UTF-8 text"},
+	zeroDate:    {Code: plugins.RowConversion, Text: "a zero date, which zeroDate: error refuses"},
+	partialDate: {Code: plugins.RowConversion, Text: "a date with month or day 0; the reader's zeroDate can keep it as a text, or make it NULL"},
+	noDate:      {Code: plugins.RowConversion, Text: "no day of the calendar"},
+	noNumber:    {Code: plugins.RowConversion, Text: "not a number of the declared form"},
 }
 
 // resultColumn is one column of a result.

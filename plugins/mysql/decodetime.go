@@ -27,6 +27,19 @@ const (
 // zeroSpecial delivers special values, also for days such as 30 February. It is the default of a sync into MySQL.
 const zeroSpecial zeroPolicy = "special"
 
+// zeroOnlyNull delivers NULL for 0000-00-00, which stands for no value. It refuses a date such as 2024-05-00, whose year and
+// month would be lost. It is the default of any other native job.
+const zeroOnlyNull zeroPolicy = "only null"
+
+// policyForOtherSystems is the policy for dates that do not stay in MySQL. Only Sqoop sets TakesWallClocks.
+func (r *Reader) policyForOtherSystems() zeroPolicy {
+	isOwnJob := r.Setup.Dialect == plugins.DialectNative && !r.Setup.TakesWallClocks
+	if isOwnJob && r.config.mayKeepDates && r.zeroPolicy() == zeroNull {
+		return zeroOnlyNull
+	}
+	return r.zeroPolicy()
+}
+
 const (
 	microsPerSecond = 1_000_000
 	microsPerDay    = 86_400 * microsPerSecond
@@ -75,6 +88,9 @@ func (c *resultColumn) appendCivilTime(v *plugins.Vector, t civilTime, next deco
 		return next
 	}
 	isZero := t.month == 0 || t.day == 0
+	if isZero && c.zero == zeroOnlyNull && t.year+t.month+t.day > 0 {
+		return partialDate
+	}
 	if isZero && c.zero != zeroSpecial {
 		return c.appendZero(v, next)
 	}

@@ -142,6 +142,7 @@ func testZeroDates(t *testing.T, s *schema, _ bool) {
 		"keep": {[]string{"1|0000-00-00|0000-00-00 00:00:00.00|0000-00-00 00:00:00", "2|2020-00-15|2020-05-00 10:11:12.50|2020-01-01 00:00:00",
 			"3|2021-02-30|2021-01-01 00:00:00.00|2020-01-01 00:00:00"}, 0},
 		"error": {nil, 3},
+		"":      {[]string{"1|NULL|NULL|NULL"}, 2},
 	}
 	for policy, want := range cases {
 		for _, protocol := range []string{protocolBinary, protocolText} {
@@ -155,7 +156,7 @@ func testZeroDates(t *testing.T, s *schema, _ bool) {
 					t.Fatalf("%d refused, want %d", len(refused), want.refused)
 				}
 				for _, f := range refused {
-					if f.Code != plugins.RowConversion || f.Column != "d" || !strings.Contains(f.Raw, `"d":"2021-02-30"`) && policy != "error" {
+					if f.Code != plugins.RowConversion || f.Column != "d" || !strings.Contains(f.Raw, `"d":"2021-02-30"`) && policy != "error" && policy != "" {
 						t.Errorf("%+v", f)
 					}
 				}

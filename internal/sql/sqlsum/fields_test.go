@@ -121,6 +121,7 @@ func checkZeroDates(t *testing.T, d *dbrig.Database) {
 	dbrig.Must(d.Connections().Exec("SET sql_mode = 'ALLOW_INVALID_DATES'; CREATE TABLE t (id int PRIMARY KEY, d datetime); CREATE TABLE nulls LIKE t; " +
 		"INSERT INTO t VALUES (1, '0000-00-00'), (2, '2024-00-10'), (3, '2023-02-30'); INSERT INTO nulls VALUES (1, NULL), (2, NULL), (3, NULL)"))(t)
 	for _, c := range []struct{ policy, target, want string }{
+		{"", "nulls", "[true false false]"},
 		{"null", "nulls", "[true true false]"},
 		{"null", "t", "[true true false]"},
 		{"error", "nulls", "[false false false]"},
