@@ -34,8 +34,6 @@ type Converter struct {
 	spare       []plugins.Vector // buffers for parsed columns
 	writer      *Writer
 	namedRows   int // the rows that reportReplaced has seen
-	// hasRounded has the columns of which reportRoundedJSON has warned.
-	hasRounded []int
 }
 
 // NewConverter returns the intake of an attempt. columns match a.Target. key has the indexes of the
@@ -87,7 +85,7 @@ func (cv *Converter) Convert(b *plugins.Batch) {
 		}
 		cv.runChecks(&b.Columns[c], cv.columns[c], cv.rules[c], b.Rows)
 		cv.keepQueryable(b, c)
-		cv.reportRoundedJSON(b, c)
+		cv.refuseRoundedJSON(b, c)
 		cv.countReplaced(&b.Columns[c], &cv.columns[c], b.Rows)
 	}
 	cv.refuseNullKeys(b)

@@ -135,23 +135,19 @@ func isDeeperThan(text []byte, most int) bool {
 	return depth > most
 }
 
-// reportRoundedJSON counts the values in which the server will round a number. It also warns once, because a stream has no
-// summary. Jobs of FlinkX and DataX leave such numbers to the server, as their tools do.
-func (cv *Converter) reportRoundedJSON(b *plugins.Batch, column int) {
+// refuseRoundedJSON refuses the values in which the server would round a number. Jobs of FlinkX, DataX and Sqoop leave such
+// numbers to the server, as their tools do. Only Sqoop sets TakesWallClocks.
+func (cv *Converter) refuseRoundedJSON(b *plugins.Batch, column int) {
 	c, v := &cv.columns[column], &b.Columns[column]
-	if c.Form != readback.RoundedJSON || cv.rules[column] != "" {
+	if c.Form != readback.RoundedJSON || cv.rules[column] != "" || cv.writer.Setup.TakesWallClocks {
 		return
 	}
 	for i := range b.Rows {
 		if v.IsNull(i) || cv.Refusals.Has(i) || !readback.HasLongNumber(v.Bytes(i)) {
 			continue
 		}
-		cv.Refusals.Adjust(i, c.Name, "has a number in JSON that the server rounds")
-		if slices.Contains(cv.hasRounded, column) {
-			continue
-		}
-		cv.hasRounded = append(cv.hasRounded, column)
-		cv.writer.Setup.Log.Warn(fmt.Sprintf("column %q loses digits, because the server rounds the numbers in JSON to doubles, first in %s", c.Name, cv.nameRow(b, i)),
-			"subject", "writer", "hint", remedy.Hint("keep all digits with %s", remedy.Type.To("column "+c.Name+"=longtext")))
+		advice := remedy.InCause(cv.writer.Setup, "keep all digits with %s", remedy.Type.To("column "+c.Name+"=longtext"))
+		cv.Refuse(plugins.RowError{Index: i, Column: c.Name, Code: plugins.RowPrecision, Advice: advice,
+			Cause: "a number in the JSON would lose digits, because the server rounds it to a double; " + advice})
 	}
 }
