@@ -31,10 +31,24 @@ func (s *Spec) NewPlainReader(ctx context.Context, registry *plugins.Registry, r
 	return reader, nil
 }
 
+// hasOptionalKeys asks a renames.KeyedSource.
+func (s *Spec) hasOptionalKeys(registry *plugins.Registry, run string, plan *Plan) bool {
+	reader, err := s.NewReader(registry, run, plan, nil)
+	if err != nil { // the plan has made the same reader
+		return false
+	}
+	defer func() { _ = reader.Close() }() // it has opened nothing
+	keyed, isKeyed := plugins.As[renames.KeyedSource](reader)
+	return isKeyed && keyed.HasOptionalKeys()
+}
+
 // RenameSource returns the source of a plan that has its columns. Only an SQL database can be asked for old rows.
 func (s *Spec) RenameSource(registry *plugins.Registry, run string, plan *Plan) (source renames.Source) {
-	if plan == nil || !s.ReaderTraits(registry).IsSQLDatabase {
+	if plan == nil {
 		return source
+	}
+	if !s.ReaderTraits(registry).IsSQLDatabase {
+		return renames.Source{HasOptionalKeys: s.hasOptionalKeys(registry, run, plan)}
 	}
 	columns := plan.Source
 	if columns == nil {

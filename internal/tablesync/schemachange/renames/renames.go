@@ -23,6 +23,14 @@ type Source struct {
 	Table
 	// Results has the index in the job's result for each column; -1 if the job changes or drops the column.
 	Results []int
+	// HasOptionalKeys is the answer of a KeyedSource.
+	HasOptionalKeys bool
+}
+
+// KeyedSource is a reader whose columns may be the keys that some objects happen to have, as in JSON.
+type KeyedSource interface {
+	// HasOptionalKeys reports whether that is so. It does no I/O.
+	HasOptionalKeys() bool
 }
 
 // Target has old rows.
@@ -39,6 +47,9 @@ const searchTime = 30 * time.Second
 
 // Review returns the suspects that the old rows do not clear. It fails only with an error that a retry may end.
 func Review(ctx context.Context, suspects Suspects, source Source, target Target) (Suspects, error) {
+	if source.HasOptionalKeys {
+		return suspects.respelled(), nil
+	}
 	limited, cancel := context.WithTimeout(ctx, searchTime)
 	defer cancel()
 	s := newSearch(suspects, source, target)
@@ -60,6 +71,19 @@ func Review(ctx context.Context, suspects Suspects, source Source, target Target
 		}
 	}
 	return left, nil
+}
+
+// respelled returns the suspects that are an old name in another spelling, as customerId is for customer_id. Optional keys
+// come and go, so any other pair is only a guess.
+func (s Suspects) respelled() Suspects {
+	letters := strings.NewReplacer("_", "", "-", "", " ", "", ".", "").Replace
+	left := Suspects{}
+	for added, candidates := range s {
+		if at := slices.IndexFunc(candidates, func(old string) bool { return strings.EqualFold(letters(old), letters(added)) }); at >= 0 {
+			left[added] = candidates[at : at+1]
+		}
+	}
+	return left
 }
 
 // IsUnused reports whether a column has no value in any row. It is false if weft cannot read all rows in time.
