@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -120,7 +121,8 @@ type Result struct {
 
 	// hasTypes says that the source stores the types of its columns.
 	hasTypes bool
-	layouts  []plugins.Layout // of the source, if the job hides a column
+	layouts  []plugins.Layout      // of the source, if the job hides a column
+	evidence []filesource.Evidence // that the reader has found in its files
 	streamed *job.StreamedPlan
 }
 
@@ -151,6 +153,9 @@ func describe(ctx context.Context, o Options, made *Result) (columns []plugins.C
 		return nil, fault.Fatal(plugins.ReasonConfig, "", "describe source: plugin %s cannot tell its columns", o.Spec.Reader.Plugin)
 	}
 	jobledger.OfferMemory(o.ledgerOptions(), reader)
+	if can.Witness != nil {
+		can.Witness.UseAnswers(o.Spec.AnswerTo)
+	}
 	columns, err = d.Describe(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("describe source: %w", err)
@@ -168,6 +173,7 @@ func describe(ctx context.Context, o Options, made *Result) (columns []plugins.C
 			return nil, fmt.Errorf("describe source: %w", err)
 		}
 	}
+	made.evidence = evidenceOf(can)
 	isTable := can.Definer != nil
 	made.hasTypes = isTable || plugins.SourceInfoOf(reader).HasTypes
 	made.Plan.HasAllRows = hasAllRows(o.Spec, abilities.OfReader(reader)) && !o.Spec.LoadsPartOfTable()
@@ -305,6 +311,9 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan, recent sqlread.I
 		if s.ID != i {
 			return &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("split the source: split %d has the id %d", i, s.ID)}
 		}
+	}
+	if err := refuseEvidence(o, evidenceOf(can)); err != nil { // an upload may have begun since describe
+		return err
 	}
 	if o.needsPartition && can.Partitioned != nil {
 		return noteMissingPartition(ctx, o, plan, can.Partitioned)

@@ -145,6 +145,9 @@ func readColumns(ctx context.Context, o Options, made *Result) ([]plugins.Column
 	if err != nil {
 		return nil, fault.OfSide(fault.Source, true, err) // only the job can name a column that the source lacks
 	}
+	if err := refuseEvidence(o, made.evidence); err != nil {
+		return nil, err
+	}
 	if err := planHistory(o, made); err != nil {
 		return nil, err
 	}
@@ -329,6 +332,12 @@ func planReading(ctx context.Context, o Options, m withMethod) (withSplits, erro
 // checkRows does the checks that need the splits, and may read them. It also completes the positions of the plan.
 func checkRows(ctx context.Context, o Options, s withSplits) (checked, error) {
 	if err := refuseOwnFiles(ctx, o, s.Plan); err != nil {
+		return checked{}, err
+	}
+	if err := refuseSecondCopies(ctx, o, s.Plan); err != nil {
+		return checked{}, err
+	}
+	if err := refuseForgottenTarget(ctx, o, s.withSource); err != nil {
 		return checked{}, err
 	}
 	if err := refuseChangedMasks(ctx, o, s); err != nil {

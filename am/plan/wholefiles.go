@@ -191,10 +191,11 @@ func makeWithoutRefusedFiles(ctx context.Context, o Options) (*Result, error) {
 	return makeOrConvert(ctx, o)
 }
 
-// mayBlameSomeFiles reports whether a plan with fewer files may succeed. The guards of masks must see all files.
+// mayBlameSomeFiles reports whether a plan with fewer files may succeed. The guards of masks must see all files,
+// and a file that is left out as a bad one could not ask its question.
 func (in *inbox) mayBlameSomeFiles(failure error) bool {
 	return failure != nil && in.chosen != nil && in.chosen.MayLeaveOut() && fault.MayComeFromFile(failure) &&
-		plugins.ReasonOf(failure) != plugins.ReasonHiddenValues && len(in.remaining()) > 1
+		plugins.ReasonOf(failure) != plugins.ReasonHiddenValues && !isEvidence(failure) && len(in.remaining()) > 1
 }
 
 // keepRowsOfUnreadFiles limits NewFiles.Replaced to the files of the splits. So a changed file that is bad keeps its old rows.

@@ -29,14 +29,14 @@ func TestMistakesHavePlainMessages(t *testing.T) {
 	p.weft("id,name\n", "sync", "-", p.db+"/s", "--key", "id", "--reader", "header=true").want(t, 2, "would delete 2 of the 2 rows")
 }
 
-func TestRepeatedHeaderWarns(t *testing.T) {
+func TestRepeatedHeaderIsNoRow(t *testing.T) {
 	p := newPipeUser(t)
 	for _, rows := range []string{pipedRows, "\ufeff" + pipedRows} {
-		p.weft(rows+rows+rows, "copy", "-", "-").want(t, 0, "--merge").times(t, 1, "repeats the header")
+		p.weft(rows+rows+rows, "copy", "-", "-").want(t, 3, "repeats the header", "--merge")
 		p.weft(rows+rows+rows, "copy", "-", p.db+"/a", "--replace").want(t, 3, "repeats the header")
 		p.weft(rows+rows+rows, "copy", "-", "-", "--where", "name <> 'name'").want(t, 0, "6 written")
 	}
-	p.weft(strings.Repeat("name,city\nAnn,Rome\n", 2), "copy", "-", "-", "--reader", "header=true").want(t, 0, "repeats the header")
+	p.weft(strings.Repeat("name,city\nAnn,Rome\n", 2), "copy", "-", "-", "--reader", "header=true").want(t, 3, "repeats the header")
 	folder := t.TempDir()
 	write(t, folder+"/a.csv", pipedRows)
 	write(t, folder+"/b.csv", pipedRows)

@@ -23,6 +23,7 @@ type Reader struct {
 	Definer           plugins.Definer
 	Inferrer          plugins.Inferrer
 	Rememberer        filesource.Rememberer
+	Witness           filesource.Witness
 	SchemalessReader  plugins.SchemalessReader
 	WorkbookReader    plugins.WorkbookReader
 	AbsenceProver     plugins.AbsenceProver
@@ -85,6 +86,7 @@ func OfReader(plugin any) *Reader {
 	find(plugin, &r.Definer)
 	find(plugin, &r.Inferrer)
 	find(plugin, &r.Rememberer)
+	find(plugin, &r.Witness)
 	find(plugin, &r.SchemalessReader)
 	find(plugin, &r.WorkbookReader)
 	find(plugin, &r.AbsenceProver)

@@ -27,6 +27,8 @@ type FileRecord struct {
 	IsShared bool `json:"shared,omitempty"`
 	// IsCopy says that the file is not loaded, because it lies beside a loaded one, as a.csv.gz beside a.csv.
 	IsCopy bool `json:"copy,omitempty"`
+	// AwaitsTwin says that the file is the copy of a new file. It is new itself if that one goes before it is loaded.
+	AwaitsTwin bool `json:"awaits_twin,omitempty"`
 }
 
 // RecordOf returns a zero FileRecord for an unknown path.

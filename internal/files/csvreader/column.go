@@ -63,6 +63,9 @@ func (l *layout) bind(f *file) error {
 	if l.width, l.delimiter = f.width, f.delimiter; l.width == 0 && c.everything() {
 		l.width = len(l.columns)
 	}
+	if l.header = nil; c.isNative() && strings.Join(f.header, "") != "" {
+		l.header = f.header
+	}
 	var places []int
 	var err error
 	names, hint := newHeader(f.header), remedy.None

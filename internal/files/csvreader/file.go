@@ -73,6 +73,8 @@ type layout struct {
 	width     int
 	fields    []field
 	unused    []int
+	// header is nil if the file has none, and in the jobs of other tools, which read a repeated one as a row.
+	header []string
 	// paddedFields is the buffer of padded.
 	paddedFields [][]byte
 }
@@ -227,6 +229,9 @@ func (l *layout) Plain() *textfile.PlainLayout {
 		return nil
 	}
 	plain := &textfile.PlainLayout{MinFields: l.width, MaxFields: l.width, SkipsEmptyRows: l.config.SkipEmptyRows}
+	if l.header != nil {
+		plain.FirstName = &l.header[0]
+	}
 	for _, f := range l.fields {
 		column := textfile.PlainColumn{Field: f.index, IsText: !f.trim}
 		switch {
@@ -257,6 +262,9 @@ func (l *layout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
 	row.Fields = l.padded(row.Fields)
 	if l.config.SkipEmptyRows && len(row.Fields) > 1 && isEmpty(row.Fields) {
 		return &plugins.RowError{Filtered: true}
+	}
+	if l.repeatsHeader(row.Fields) {
+		return l.refuseHeader()
 	}
 	if l.width > 0 && len(row.Fields) != l.width {
 		cause := fmt.Sprintf("the row has %d fields instead of %d", len(row.Fields), l.width)

@@ -106,6 +106,9 @@ func TestRepeatedHeaderIsDirty(t *testing.T) {
 	inferAll(t, "f.csv", []tableCase{
 		{"in the sample", text, "", want},
 		{"after the sample", text, `,"inferRows":2`, want},
+		{"only texts", "a,b\nx,y\n\ufeff\"a\", b\na,z\n", `,"header":true`, "a string|b string\nx|y\na|z\n! *the line repeats the header"},
+		{"in a block", "a,b\n" + strings.Repeat("x,y\n", 9) + "\"a\",\"b\"\n" + strings.Repeat("x,y\n", 9), `,"header":true`,
+			"a string|b string\n" + strings.Repeat("x|y\n", 18) + "! *the line repeats the header"},
 	})
 }
 
@@ -381,7 +384,6 @@ func TestGuessesThatLoseSomethingWarn(t *testing.T) {
 	for name, c := range map[string][2]string{
 		"f.csv":       {"Ann,,,\nBob,x,y,z\nCy,1,2,3\nDi,4,5,6\n", "is read from line 2 on"},
 		"header.csv":  {"size,10,20\na,1,2\n", "no header was found"},
-		"total.csv":   {"a,n\nx,10\ny,20\nz,5\nAll,35\n", "may be a total"},
 		"remark.csv":  {"a,n,m\nx,1,1\ny,2,2\nSource: shop,,\n", "may be a remark"},
 		"word.csv":    {"a,n,m\nx,1,1\ny,2,2\nz,none,\n", "may be a remark"},
 		"sums.csv":    {"a,n,m\nx,1,1\ny,2,2\n合计金额,3,3,\n", "may be a total"},
@@ -463,19 +465,9 @@ func FuzzInfer(f *testing.F) {
 		dir := write(t, map[string]string{name: text})
 		got := table(t, dir, `,"infer":true`)
 		hasMisfit := strings.Contains(got, "; the type was inferred") && !strings.Contains(text, "inferred")
-		// All rows were seen, so each value fits its type. Only a repeated header is a dirty row on purpose.
-		if hasMisfit && !warnsOfRepeatedHeader(t, dir) {
+		// All rows were seen, so each value fits its type.
+		if hasMisfit {
 			t.Errorf("%q:\n%s", text, got)
 		}
 	})
-}
-
-func warnsOfRepeatedHeader(t *testing.T, dir string) bool {
-	t.Helper()
-	r := readerOf(t, dir, `{"path":["DIR"],"infer":true}`)
-	if _, err := r.Describe(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	_, findings := r.Inferred()
-	return slices.ContainsFunc(findings, func(f plugins.Finding) bool { return strings.Contains(f.Text, "repeats the header") })
 }

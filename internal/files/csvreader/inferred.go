@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/infer"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange/renames"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,6 +25,7 @@ type inferred struct {
 	Escape         string  `json:"escapeChar,omitempty"`
 	Header         *bool   `json:"header,omitempty"`
 	SkipLines      int     `json:"skipLines,omitempty"`
+	SkipLastLines  int     `json:"skipLastLines,omitempty"`
 	RowsPath       string  `json:"rowsPath,omitempty"`
 	textfile.Spelling
 
@@ -61,7 +63,7 @@ type inferred struct {
 // settings returns what was found, as a job would give it.
 func (f *inferred) settings() string {
 	text, _ := json.MarshalIndent(inferred{FileType: f.FileType, Encoding: f.Encoding, FieldDelimiter: f.FieldDelimiter, // it has only texts and numbers
-		Quote: f.Quote, Escape: f.Escape, Header: f.Header, SkipLines: f.SkipLines, RowsPath: f.RowsPath, Spelling: f.Spelling}, "", "")
+		Quote: f.Quote, Escape: f.Escape, Header: f.Header, SkipLines: f.SkipLines, SkipLastLines: f.SkipLastLines, RowsPath: f.RowsPath, Spelling: f.Spelling}, "", "")
 	return strings.ReplaceAll(strings.Trim(string(text), "{}\n"), "\n", " ")
 }
 
@@ -75,7 +77,7 @@ func (c *Config) with(found *inferred) (*Config, error) {
 	all.ThousandsSeparator = cmp.Or(found.ThousandsSeparator, c.ThousandsSeparator)
 	all.DateOrder, all.Century = cmp.Or(found.DateOrder, c.DateOrder), cmp.Or(found.Century, c.Century)
 	all.Currency, all.trims = cmp.Or(found.Currency, c.Currency), found.Trims || c.trims
-	all.RowsPath = cmp.Or(found.RowsPath, c.RowsPath)
+	all.RowsPath, all.SkipLastLines = cmp.Or(found.RowsPath, c.RowsPath), cmp.Or(found.SkipLastLines, c.SkipLastLines)
 	all.guardTabs = found.Trims
 	if all.Escape = cmp.Or(found.Escape, c.Escape); found.Quote != nil {
 		all.Quote = *found.Quote
@@ -149,6 +151,15 @@ func (r *Reader) Inferred() (json.RawMessage, []plugins.Finding) {
 		return settings, r.typed.Findings
 	}
 	return settings, r.findings
+}
+
+var _ renames.KeyedSource = (*Reader)(nil)
+
+// HasOptionalKeys implements renames.KeyedSource.
+func (r *Reader) HasOptionalKeys() bool {
+	var found inferred
+	_ = json.Unmarshal([]byte(r.setup.Inferred), &found) // without a plan, only the job can tell
+	return cmp.Or(found.FileType, r.config.FileType) == jsonLines
 }
 
 // places returns the field of each column in a file with a header, and the fields that no column has. These

@@ -29,6 +29,9 @@ type memory struct {
 	HasWholeObjects bool `json:"wholeObjects,omitempty"`
 	// HasNoRows says that no file has had a row yet.
 	HasNoRows bool `json:"noRows,omitempty"`
+	// Totals is the lasting answer to question.TotalRow, or empty.
+	Totals   string   `json:"totals,omitempty"`
+	LineEnds lineEnds `json:"lineEnds,omitempty"`
 }
 
 var _ filesource.Rememberer = (*Reader)(nil)
@@ -108,7 +111,7 @@ func (t *typeSample) decideWithEarlier() (infer.Result, error) {
 	if c.dividesAtBlanks() { // it is never inferred
 		t.learned.FieldDelimiter = ""
 	}
-	t.learned.Edges = t.found.Edges
+	t.learned.Edges, t.learned.Totals, t.learned.LineEnds = t.found.Edges, t.lastingAnswerToTotals(), t.lineEnds
 	t.learned.HasWholeObjects = c.RowsPath == textfile.WholeObject
 	t.learned.HasNoRows = t.rows == 0 && (t.earlier.HasNoRows || !t.hasEarlierFiles)
 	if !c.charset.IsUTF8() {

@@ -35,6 +35,7 @@ const (
 // lines and header, types.
 type sampler struct {
 	*Reader
+	listed          *filesource.FileList
 	sample          []filesource.File
 	found           *inferred
 	columns         []plugins.Column
@@ -49,6 +50,8 @@ type sampler struct {
 	// spacedDelimiter is what the next files must know in place of the delimiter, or empty. keepsSpaces is that of memory.
 	spacedDelimiter string
 	keepsSpaces     bool
+	// lineEnds is that of memory.
+	lineEnds lineEnds
 	// plainText is nil unless the first file seems to have comments, or columns that spaces divide.
 	plainText *infer.Unclear
 	// skipsTypes leaves the longest step out. isText says that the files have no types of their own.
@@ -60,7 +63,7 @@ func (s *sampler) infer(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.sample = slices.Collect(files.Sample())
+	s.listed, s.sample = files, slices.Collect(files.Sample())
 	if s.config.InferRows == 0 {
 		s.sample = slices.Collect(files.All())
 	}
@@ -76,12 +79,12 @@ func (s *sampler) infer(ctx context.Context) error {
 	if config.joinsByName() && config.typed == nil && !s.skipsTypes { // any file may have a new column
 		s.sample = slices.Collect(files.All())
 	}
-	steps := []func(context.Context, *Config) error{s.findEncoding, s.findShape, s.comparePunctuation, s.findEdges, s.findTypes}
+	steps := []func(context.Context, *Config) error{s.findEncoding, s.findShape, s.comparePunctuation, s.findLineEnds, s.skipTotals, s.findEdges, s.findTypes}
 	switch {
 	case config.typed != nil:
 		return nil
 	case config.FileType == jsonLines:
-		steps = []func(context.Context, *Config) error{s.findParents, s.findLists, s.findDocuments, s.findEdges, s.findTypes}
+		steps = []func(context.Context, *Config) error{s.findParents, s.findLists, s.findNextPage, s.findDocuments, s.findEdges, s.findTypes}
 	case config.FileType == workbook:
 		steps = steps[1:]
 	}

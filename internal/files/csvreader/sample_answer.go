@@ -112,6 +112,7 @@ func (s *sampler) readAnswer(ctx context.Context, c *Config, f filesource.File) 
 		if whole != nil {
 			a = &answer{name: text.Name, hasLines: whole.hasLines}
 			a.search(whole.text, nil)
+			a.nextPage, _ = nextPageOf(whole.text, maxAnswerDepth)
 		}
 		return false, err
 	})
@@ -124,6 +125,8 @@ type answer struct {
 	hasLines bool
 	// lists have objects, or are empty. others have any other value. Neither has the paths of the envelope.
 	lists, others, envelope []string
+	// nextPage is the key that names a next page, or empty.
+	nextPage string
 }
 
 // maxAnswerDepth limits the search, because each level parses its text again.

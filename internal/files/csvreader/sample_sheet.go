@@ -66,15 +66,21 @@ func (t *typeSample) readSheet(ctx context.Context, source filesource.File) erro
 		var footer infer.Footer
 		for looks, more := noRemark, true; err == nil && more; err = ctx.Err() {
 			row, err := s.next()
-			if err == io.EOF {
+			switch {
+			case err == io.EOF && t.found.SkipLastLines > 0 && len(s.ahead) > 0:
+				return t.checkSkippedTotal(s.path, &footer, s.fieldsOf(nil, s.ahead[0], l.width))
+			case err == io.EOF:
 				return t.checkFooter(s.path, &footer, looks)
-			} else if err != nil {
+			case err != nil:
 				return err
 			}
 			if e := s.refuse(row, l.fields); e != nil && e.Code == plugins.RowFormat {
 				return filesource.Fatal(plugins.ReasonSchema, "read "+s.path, "", errors.New(e.Cause))
 			}
 			fields = s.fieldsOf(fields[:0], row, l.width)
+			if l.repeatsHeader(fields) && !t.hasFilter() {
+				continue
+			}
 			origins, size := make([]infer.Origin, len(fields)), 0
 			for i, cell := range row.Cells {
 				if size += len(cell.Text); cell.Kind == xlsxfile.Text && !isBlankCell(cell) {

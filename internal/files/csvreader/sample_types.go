@@ -31,9 +31,8 @@ type typeSample struct {
 	// rowsLeft and bytesLeft are what the open file may still give.
 	rowsLeft, bytesLeft int64
 	// hasLineEnds says that a value of a delimited file has one. joining names a file in which quotes may join rows.
-	hasLineEnds   bool
-	joining       string
-	repeatsHeader bool
+	hasLineEnds bool
+	joining     string
 	// firstBroken describes a line of JSON that could not be read. The files then do not count as empty.
 	firstBroken error
 	// union has the names in the headers, if the files are joined by them.
@@ -211,13 +210,18 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 				if hasOtherWidth && !t.config.Has("skipLastLines") {
 					t.warn("skipLastLines", textfile.FooterHint(), "the last line of %s has other fields than the rows, and may be a total", text.Name)
 				}
+				if t.found.SkipLastLines > 0 && buffer == nil {
+					format := t.config.format()
+					format.Delimiter = f.delimiter
+					return true, t.checkSkippedTotal(text.Name, &footer, footerFields(text, format))
+				}
 				return true, t.checkFooter(text.Name, &footer, looks)
 			case err != nil:
 				continue
 			case row.IsComment, l.hasNoValues(row.Fields):
 				continue
-			case t.noteRepeatedHeader(f, row.Fields) && !t.hasExpressions():
-				// Its words would make all columns text, and it would then pass as data.
+			case l.repeatsHeader(row.Fields) && !t.hasFilter():
+				// Its words would make all columns text. Only a filter needs that, to compare a column with its name.
 			case l.width == 0 || len(row.Fields) == l.width:
 				t.noteFormulas(text.Name, row)
 				if buffer != nil {
@@ -250,51 +254,6 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 		}
 		return false, err
 	})
-}
-
-// hasExpressions reports whether the job filters or computes with a column. It may then deal with a repeated header itself.
-func (t *typeSample) hasExpressions() bool {
-	steps := t.setup.Transform
-	return steps != nil && slices.ContainsFunc(t.columns, func(c plugins.Column) bool { return steps.Uses(c.Name) })
-}
-
-// noteRepeatedHeader reports whether a row equals the header, and warns once. A joined file may begin with a byte order mark.
-func (t *typeSample) noteRepeatedHeader(f *file, fields [][]byte) bool {
-	const padding = "\ufeff\" \t"
-	isName := func(name string, field []byte) bool {
-		return strings.Trim(name, padding) == string(bytes.Trim(field, padding))
-	}
-	isHeader := slices.EqualFunc(f.header, fields, isName)
-	if t.repeatsHeader || !isHeader {
-		return isHeader
-	}
-	t.repeatsHeader = true
-	t.warn("header", remedy.Hint("remove that line; instead of joining files, give their folder as the source, with %s", remedy.Merge),
-		"a row of %s repeats the header: it is data if all columns arrive as text, and otherwise a dirty row", f.name())
-	return true
-}
-
-// checkFooter refuses a file that ends with a total or a remark, and warns if it may. looks is the last answer of add.
-func (t *typeSample) checkFooter(name string, footer *infer.Footer, looks remark) error {
-	const key = "skipLastLines"
-	switch {
-	case t.config.SkipLastLines > 0 && (looks == likelyRemark || footer.IsTotal() || footer.MentionsTotal()):
-		t.warn(key, remedy.JobHint("add %s if it is one", remedy.Reader(key, fmt.Sprint(t.config.SkipLastLines+1))),
-			"the row above the skipped lines of %s is read as data, but may be a total", name)
-	case t.config.Has(key):
-	case looks == likelyRemark, footer.IsTotal():
-		return textfile.TotalError(name)
-	case slices.ContainsFunc(t.findings, func(f plugins.Finding) bool { return f.Key == key }):
-	case footer.MayBeTotal():
-		t.warn(key, textfile.FooterHint(), "the last row of %s is read as data, but may be a total: it has the sum of the rows above", name)
-	case footer.MentionsTotal():
-		t.warn(key, textfile.FooterHint(), "the last row of %s is read as data, but may be a total: its first value says so", name)
-	case footer.MayHaveRemark():
-		t.warn(key, textfile.FooterHint(), "the last line of %s is read as data, but may be a remark: only its first field has a value", name)
-	case looks == possibleRemark:
-		t.warn(key, textfile.FooterHint(), "the last row of %s is read as data, but may be a remark: it lacks a value, and has a word among numbers or dates", name)
-	}
-	return nil
 }
 
 // isEmpty reports whether all fields of a row are blank.

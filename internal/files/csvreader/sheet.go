@@ -182,7 +182,7 @@ func (s *sheet) next() (xlsxfile.Row, error) {
 
 // refuseTotalsRow refuses a sheet whose table has a row of totals, unless the job says which rows to skip.
 func (s *sheet) refuseTotalsRow() error {
-	if s.config.Has("skipLastLines") {
+	if s.config.Has("skipLastLines") || s.config.SkipLastLines > 0 {
 		return nil
 	}
 	row, err := s.book.TotalsRow(s.Sheet)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -84,7 +85,7 @@ func (s Search) Check(ctx context.Context, ifEmpty plugins.Severity) []plugins.F
 // Files lists the files, in the order of the paths.
 func (s Search) Files(ctx context.Context) (*FileList, error) {
 	s.Source.unmarked, s.Source.uploads, s.Source.work, s.Source.hidden, s.Source.folderKeys = nil, nil, nil, nil, nil
-	s.Source.folders, s.Source.rejected = nil, ""
+	s.Source.folders, s.Source.awaited, s.Source.rejected = nil, nil, ""
 	list := &FileList{}
 	var seen FileSet                                                                                       // nil if no file can be found twice
 	if len(s.Paths) > 1 || strings.Contains(s.Paths[0], "{") || strings.Contains(s.Paths[0], anyFolders) { // they may overlap
@@ -186,6 +187,7 @@ func (s Search) find(ctx context.Context, store fsys.FS, root, pattern string, a
 			s.Source.hidden = append(s.Source.hidden, name)
 		}
 	}
+	s.noteAwaited(pattern, tables.uploads)
 	switch op := "list " + root + pattern; {
 	case err != nil:
 		return err
@@ -195,6 +197,18 @@ func (s Search) find(ctx context.Context, store fsys.FS, root, pattern string, a
 		return Fatal(plugins.ReasonNotFound, op, uploadHint, errors.New("only unfinished uploads are there, such as "+upload))
 	}
 	return nil
+}
+
+// noteAwaited keeps the uploads that a pattern will select once they have their final names.
+func (s Search) noteAwaited(pattern string, uploads []string) {
+	for _, name := range uploads {
+		dir, base := path.Split(name)
+		final := finalName(base)
+		isSelected := s.Rule.covers(pattern, dir+final) && (s.Accept == nil || s.Accept(final))
+		if isSelected && isUpload(pattern, name) && !slices.Contains(s.Source.awaited, name) {
+			s.Source.awaited = append(s.Source.awaited, name)
+		}
+	}
 }
 
 func (s Search) file(root, name string, info fsys.Info) (f File, accepted bool, err error) {

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -29,6 +30,12 @@ type Source struct {
 	// folders are those in which it has found files. rejected is a file that Search.Accept has left out.
 	folders  []string
 	rejected string
+	// awaited are the unfinished uploads of files that it would select, and that have no earlier version in their place.
+	awaited []string
+
+	// evidence is what the reader has reported. answerTo is nil outside of a plan.
+	evidence []Evidence
+	answerTo func(question.Kind) string
 }
 
 // LeftOut warns of the files that the last search has left out.

@@ -80,6 +80,7 @@ type tableWatch struct {
 	kinds      map[string]string // of all listed folders
 	plain      string            // the last folder that was found to be in no table
 	hiddenData []string          // the listed names for which looksLikeHiddenData holds
+	uploads    []string          // the results of firstUploads
 }
 
 // List implements fsys.Reader.
@@ -90,6 +91,7 @@ func (w *tableWatch) List(ctx context.Context, dir string) ([]fsys.Info, error) 
 			w.hiddenData = append(w.hiddenData, path.Join(dir, e.Name))
 		}
 	}
+	w.uploads = append(w.uploads, firstUploads(dir, entries)...)
 	if err == nil {
 		w.kinds[dir], err = TableKind(ctx, w.FS, dir, entries)
 	}

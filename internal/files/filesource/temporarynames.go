@@ -36,6 +36,53 @@ func isUpload(pattern, name string) bool {
 	return isRsyncName(base) && !strings.HasPrefix(asked, ".")
 }
 
+// finalName returns the name that an upload will have, as far as its temporary name tells. It is "" for any other name, and
+// for the files of NFS and Microsoft Office, which never get a final name.
+func finalName(name string) string {
+	lower := strings.ToLower(name)
+	if suffix := path.Ext(name); slices.Contains(uploadSuffixes, strings.ToLower(suffix)) {
+		return strings.TrimSuffix(name, suffix)
+	}
+	for _, prefix := range []string{".in.", ".pureftpd-upload."} {
+		if strings.HasPrefix(lower, prefix) {
+			return strings.TrimSuffix(name[len(prefix):], ".")
+		}
+	}
+	if final := strings.TrimSuffix(name, path.Ext(name)); isRsyncName(name) && path.Ext(final[1:]) != "" {
+		return final[1:]
+	}
+	return ""
+}
+
+// firstUploads returns the paths of the uploads in a folder that have no finished version beside them. That of b.tmp may be b.csv.
+func firstUploads(dir string, entries []fsys.Info) (paths []string) {
+	var isFinished map[string]bool // nil until the folder has an upload
+	for _, e := range entries {
+		final := finalName(e.Name)
+		if e.Dir || final == "" || Hidden(final) {
+			continue
+		}
+		if isFinished == nil {
+			isFinished = finishedNames(entries)
+		}
+		if !isFinished[final] {
+			paths = append(paths, path.Join(dir, e.Name))
+		}
+	}
+	return paths
+}
+
+// finishedNames has the names of all entries but the uploads, with and without their extensions.
+func finishedNames(entries []fsys.Info) map[string]bool {
+	names := map[string]bool{}
+	for _, e := range entries {
+		if finalName(e.Name) == "" && e.Size > 0 { // a browser reserves the final name with an empty file
+			names[e.Name], names[strings.TrimSuffix(e.Name, path.Ext(e.Name))] = true, true
+		}
+	}
+	return names
+}
+
 // isRsyncName reports whether a name is that of rsync for a file on its way: .a.csv.Xk3P9q
 func isRsyncName(name string) bool {
 	const randomLetters = 6

@@ -19,6 +19,8 @@ type Footer struct {
 	hasInnerRemark bool
 	// addends is the number of values of which the last other row has the sum; otherwise 0.
 	addends int
+	// isSmallSum says that each such sum is a whole number below 100. hasNumber says that the row has a number other than 0.
+	isSmallSum, hasNumber bool
 	// lacksLabel says that this row has no first value, and hadNoLabel that an earlier one had none.
 	lacksLabel, hadNoLabel bool
 	// label is the first value of that row, and hasGap says that it lacks a value.
@@ -41,6 +43,7 @@ func (e *Footer) Add(fields [][]byte) {
 		return
 	}
 	e.rows, e.hasInnerRemark, e.remarks, e.addends = e.rows+1, e.hasInnerRemark || e.remarks > 0, 0, 0
+	e.isSmallSum, e.hasNumber = true, false
 	e.hadNoLabel, e.lacksLabel = e.hadNoLabel || e.lacksLabel, !isFilled(fields[0])
 	e.label = append(e.label[:0], fields[0]...)
 	e.hasGap = slices.ContainsFunc(fields, func(field []byte) bool { return !isFilled(field) })
@@ -58,7 +61,9 @@ func (e *Footer) Add(fields [][]byte) {
 				s := &e.sums[i][n]
 				if math.Abs(x-s.total) <= 1e-9*math.Abs(x) {
 					e.addends = max(e.addends, s.count)
+					e.isSmallSum = e.isSmallSum && math.Abs(x) < 100 && x == math.Trunc(x)
 				}
+				e.hasNumber = true
 				s.total, s.count = s.total+x, s.count+1
 			}
 		}
@@ -106,8 +111,22 @@ func (e *Footer) MentionsTotal() bool {
 	return e.hasGap && e.rows > 1 && textfile.MentionsTotal(string(e.label))
 }
 
-// MayBeTotal reports whether it has the sum of more rows than 1, 2 and 3 would explain.
-func (e *Footer) MayBeTotal() bool { return e.addends >= 3 }
+// HasSum reports whether the last row has the sum of more rows than 1, 2 and 3 would explain. Small numbers often add up by
+// chance, so they do not count in a row that begins with an id or a date.
+func (e *Footer) HasSum() bool {
+	return e.addends >= 3 && (!e.isSmallSum || !looksTyped(string(bytes.TrimSpace(e.label))))
+}
+
+// EndsWithRemark reports whether the last line has nothing but words in its first field.
+func (e *Footer) EndsWithRemark() bool { return e.remarks > 0 }
+
+// CanBeTotal reports whether the last line has the sum of the rows above, however few they are, or has only zeros.
+func (e *Footer) CanBeTotal() bool {
+	if e.EndsWithRemark() { // a total of nothing may be empty
+		return e.rows == 0
+	}
+	return e.addends > 0 || !e.hasNumber
+}
 
 // MayHaveRemark reports whether only the last rows have nothing but words in their first field.
 func (e *Footer) MayHaveRemark() bool { return e.remarks > 0 && !e.hasInnerRemark && e.rows >= 2 }

@@ -14,6 +14,8 @@ type PlainLayout struct {
 	MinFields, MaxFields int
 	// SkipsEmptyRows says that a line of only delimiters and spaces needs Layout.Append.
 	SkipsEmptyRows bool
+	// FirstName, if not nil, is the first name in the header. A line that begins with it needs Layout.Append.
+	FirstName *string
 }
 
 // PlainColumn is one column of a PlainLayout.
@@ -157,8 +159,31 @@ func (k *lineBlock) hasOneWidth() bool {
 		if k.layout.SkipsEmptyRows && k.isEmpty(k.Data[line.From:line.To]) {
 			return false
 		}
+		if name := k.layout.FirstName; name != nil && MayBeName(k.Data[line.From:k.delimiters[i*k.perLine]], *name) {
+			return false
+		}
 	}
 	return true
+}
+
+// MayBeName reports whether a field is a name of a header, apart from quotes and spaces. A joined file may also begin with a
+// byte order mark.
+func MayBeName(field []byte, name string) bool {
+	isPadding := func(c byte) bool { return c == '"' || c == '\'' || c == ' ' || c == '\t' }
+	if len(field) < len(name) {
+		return false
+	}
+	field = bytes.TrimPrefix(field, []byte("\ufeff"))
+	at := 0
+	for _, c := range field {
+		switch {
+		case at < len(name) && c == name[at]:
+			at++
+		case !isPadding(c):
+			return false
+		}
+	}
+	return at == len(name)
 }
 
 func (k *lineBlock) isEmpty(line []byte) bool {

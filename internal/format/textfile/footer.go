@@ -34,6 +34,16 @@ type footerReader struct {
 	start        int
 	hasDelivered bool
 	isCut        bool
+	// skipped are the last lines, once isCut is set.
+	skipped []byte
+}
+
+// Footer returns the lines that Options.FooterLines has left out. It follows the end of the text.
+func (t *Text) Footer() []byte {
+	if t.footer == nil {
+		return nil
+	}
+	return t.footer.skipped
 }
 
 func (f *footerReader) Read(p []byte) (int, error) {
@@ -74,7 +84,7 @@ func (f *footerReader) fill() error {
 			return err
 		}
 	}
-	f.buf, f.isCut = f.buf[:f.start+len(held)], true
+	f.buf, f.skipped, f.isCut = f.buf[:f.start+len(held)], f.buf[f.start+len(held):], true
 	return nil
 }
 

@@ -61,7 +61,8 @@ type Text struct {
 	// archive is the zip file of which the text is entry number entry; nil for other files.
 	archive *archive
 	entry   int
-	list    *listReader // nil without UnwrapsList
+	list    *listReader   // nil without UnwrapsList
+	footer  *footerReader // nil without FooterLines
 	// Lines are counted by lineEnd, from the offset skippedTo. Separator has taken linesTaken of them.
 	lineEnd               byte
 	skippedTo, linesTaken int64
@@ -153,7 +154,7 @@ func (t *Text) begin(source int64) (err error) {
 		if t.OnFooter != nil {
 			footer.check = func(before, lines []byte) error { return t.OnFooter(t, before, lines) }
 		}
-		t.text = footer
+		t.text, t.footer = footer, footer
 	} else if t.RefusesTotal {
 		t.text = &totalWatcher{r: t.text, name: t.Name}
 	}

@@ -18,6 +18,8 @@ var (
 	wordDate = lazyregexp.New(`(?:^|[^a-z\d])(\d*[-_ ]?(?:(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|mon|tue|wed|thu|fri|sat|sun)` +
 		`|january|february|march|april|june|july|august|september|october|november|december|(?:mon|tues|wednes|thurs|fri|satur|sun)day` +
 		`|(?:w|week|q|day|month)[-_ ]?\d)(?:[-_ ]?\d+)?)(?:$|[^a-z])`)
+	// counter matches the end of a name such as pay_1.csv.
+	counter    = lazyregexp.New(`^[-_.]\d\.\w+$`)
 	separators = strings.NewReplacer("-", "", "_", "", ".", "", "/", "", " ", "")
 )
 
@@ -43,6 +45,17 @@ func datesOf(location string) (dates []string) {
 	}
 	slices.Sort(dates)
 	return slices.Compact(dates)
+}
+
+// mayBeOneDelivery reports whether the paths of two files with equal content leave room for a second download. Its counter
+// may look like a part of the date, as in pay-0301-1.csv.
+func mayBeOneDelivery(older, newer string) bool {
+	addsCounter := func(short, long string) bool {
+		rest, isLonger := strings.CutPrefix(long, strings.TrimSuffix(short, path.Ext(short)))
+		return isLonger && counter().MatchString(rest)
+	}
+	_, keepsDates := compareDates(older, newer)
+	return keepsDates || addsCounter(older, newer) || addsCounter(newer, older)
 }
 
 // compareDates reports whether two paths have the same dates, and whether the newer path has all those of the older one.

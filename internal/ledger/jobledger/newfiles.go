@@ -149,7 +149,7 @@ func (c *fileChoice) choose(ctx context.Context) (err error) {
 	steps := []func(context.Context) error{c.leaveWaiting, c.readOldFiles, c.skipTwins,
 		c.save, // a refusal must not leave a touched file to the setting that answers it
 		c.skipDoubts, c.findRolledBack, c.findForgotten, c.findReplaced, c.findEmptied,
-		c.leaveToNewestDay, c.compareNewFiles, c.loadOrRefuseDoubts}
+		c.leaveToNewestDay, c.compareNewFiles, c.skipSecondCopies, c.loadOrRefuseDoubts}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return err

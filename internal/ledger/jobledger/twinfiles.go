@@ -11,7 +11,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/filecontent"
 	"github.com/weft-hadoop/weft/internal/support/question"
-	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -125,7 +124,11 @@ func (c *fileChoice) skipUnknown(ctx context.Context, f ledger.File) (bool, erro
 		return false, err
 	case twin.isSameFile && twin.isProven:
 		return true, c.skipAs(ctx, f, twin)
-	case own.IsCopy && own.File == f: // the file beside it has changed since
+	case own.AwaitsTwin && own.File == f && twin.isProven:
+		own.AwaitsTwin = false
+		c.copies++
+		return true, c.list.SetRecord(ctx, own)
+	case own.IsCopy && own.File == f && !own.AwaitsTwin: // a person has said so, or the file beside it has changed since
 		c.copies++
 		return true, nil
 	case twin.isSameFile:
@@ -167,7 +170,7 @@ func (c *fileChoice) findTwin(ctx context.Context, f ledger.File) (best twinFile
 		if twin.isSameFile, twin.isGone, err = c.isSameFile(ctx, r.File, f); twin.isSameFile || err != nil {
 			return twin, err
 		}
-		if !best.isProven {
+		if !best.isProven || twin.isProven && mayBeOneDelivery(r.Path, f.Path) {
 			best = twin
 		}
 	}
@@ -253,25 +256,50 @@ func (c *fileChoice) compareNewFiles(ctx context.Context) error {
 	})
 }
 
-// reportTwins names the skipped files, and the twins of those that the run reads. Equal rows on different days need no warning.
+// isSecondCopy reports whether a new file would double the rows of its twin. Equal rows on different days are no copies.
+func (c *fileChoice) isSecondCopy(f ledger.File) bool {
+	twin := c.twins[f]
+	if twin == "" || c.isUpsert() {
+		return false
+	}
+	return mayBeOneDelivery(twin, f.Path)
+}
+
+// skipSecondCopies leaves the second copies out for good, if a person has said so.
+func (c *fileChoice) skipSecondCopies(ctx context.Context) error {
+	isSkipped := question.Skips(c.Spec.AnswerTo(question.SecondCopy))
+	isNew := map[string]bool{}
+	for _, f := range c.unknown {
+		isNew[f.Path] = true
+	}
+	return c.takeOut(ctx, &c.unknown, func(ctx context.Context, f ledger.File) (bool, error) {
+		if !c.isSecondCopy(f) {
+			return false, nil
+		}
+		own, err := c.list.RecordOf(ctx, f.Path)
+		if wasSkipped := own.IsCopy && own.File == f; !isSkipped && !wasSkipped || err != nil {
+			return false, err
+		}
+		c.copies++
+		c.skipped = append(c.skipped, job.NamedFile{Path: f.Path, Twin: c.twins[f]})
+		return true, c.list.SetRecord(ctx, ledger.FileRecord{File: f, Content: c.inbox.contents[f], IsCopy: true, AwaitsTwin: isNew[c.twins[f]]})
+	})
+}
+
+// reportTwins names the skipped files, and the twins of those that the run reads.
 func (c *fileChoice) reportTwins(isRead func(path string) bool) {
 	for _, f := range c.skipped {
 		if !isRead(f.Path) {
 			c.plan.Skipped.Add(f)
 		}
 	}
-	var suspects []ledger.File
 	for _, f := range c.unknown {
-		twin := c.twins[f]
-		if twin == "" {
-			continue
+		named := job.NamedFile{Path: f.Path, Twin: c.twins[f]}
+		if named.Twin != "" {
+			c.plan.Twins.Add(named)
 		}
-		c.plan.Twins.Add(job.NamedFile{Path: f.Path, Twin: twin})
-		if _, keepsDates := compareDates(twin, f.Path); keepsDates && !c.isUpsert() {
-			suspects = append(suspects, ledger.File{Path: f.Path + " as " + twin})
+		if c.isSecondCopy(f) {
+			c.plan.SecondCopies = append(c.plan.SecondCopies, named)
 		}
-	}
-	if len(suspects) > 0 {
-		c.warn(remedy.Hint("if it is only a copy, delete its rows from the target"), "a new file is loaded, but has the same content as another one: %s", namesOf(suspects))
 	}
 }

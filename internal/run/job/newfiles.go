@@ -122,6 +122,8 @@ type NewFiles struct {
 	Contents map[string]filecontent.Content `json:"contents,omitempty"`
 	// Replaced has the rows that the run removes, by the path of their changed file. Seen counts here too.
 	Replaced map[string]FileRows `json:"replaced,omitempty"`
+	// SecondCopies are the new files of an append that have the content and the dates of another one. A stored plan lacks them.
+	SecondCopies []NamedFile `json:"-"`
 	// IsNew takes the path of a file. It is nil in a stored plan, whose splits have the files.
 	IsNew func(path string) bool `json:"-"`
 }

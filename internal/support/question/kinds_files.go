@@ -2,8 +2,27 @@ package question
 
 // The kinds of questions about the files and the values that a job reads.
 const (
-	ChangedFiles Kind = "changed-files"
+	ChangedFiles     Kind = "changed-files"
+	TotalRow         Kind = "total-row"
+	SecondCopy       Kind = "second-copy"
+	CutFile          Kind = "cut-file"
+	UnfinishedUpload Kind = "unfinished-upload"
+	NextPage         Kind = "next-page"
 )
+
+// The answers to evidence that files would give a wrong result. Those with "always" last.
+const (
+	Load       = "load"
+	AlwaysLoad = "always-load"
+	Skip       = "skip"
+	AlwaysSkip = "always-skip"
+)
+
+// Skips reports whether an answer leaves out what the evidence is about.
+func Skips(answer string) bool { return answer == Skip || answer == AlwaysSkip }
+
+// IsAboutEvidence reports whether questions of a kind come from evidence in the files of a source.
+func (k Kind) IsAboutEvidence() bool { return k != ChangedFiles && fileKinds[k].answers != nil }
 
 var fileKinds = map[Kind]guard{
 	ChangedFiles: {NextLoad, []answer{
@@ -16,5 +35,31 @@ var fileKinds = map[Kind]guard{
 		{name: replaceRows, effect: func(q Question) string {
 			return "the next run deletes the old rows of " + q.files() + ", and loads the new content"
 		}},
+	}},
+	TotalRow: {NextLoad, []answer{
+		{name: Skip, effect: says("the next run leaves out the last row of each file, and refuses a file in which that is no total")},
+		{name: AlwaysSkip, lasts: true, effect: says("all later runs leave out the last row of each file, and refuse a file in which that is no total")},
+		{name: Load, effect: says("the sum fits by chance, so the next run loads the last row")},
+		{name: AlwaysLoad, lasts: true, effect: says("the files of this job have no totals, so all later runs load the last row")},
+	}},
+	SecondCopy: {NextLoad, []answer{
+		{name: Skip, effect: func(q Question) string { return "the next run takes " + q.files() + " for a copy, and no run loads it" }},
+		{name: AlwaysSkip, lasts: true, effect: says("all later runs leave out a new file that has the content and the dates of another one")},
+		{name: Load, effect: func(q Question) string {
+			return "the next run loads " + q.files() + ", so the target gets the same rows twice"
+		}},
+		{name: AlwaysLoad, lasts: true, effect: says("the senders of this job deliver equal files, so all later runs load each of them")},
+	}},
+	CutFile: {NextLoad, []answer{
+		{name: Load, effect: func(q Question) string { return "the next run loads " + q.files() + " without a final line end" }},
+		{name: AlwaysLoad, lasts: true, effect: says("the sender does not always end its last line, so no later run of this job asks about that")},
+	}},
+	UnfinishedUpload: {NextLoad, []answer{
+		{name: Load, effect: says("the next run loads the finished files, and the target loses all rows that they lack")},
+		{name: AlwaysLoad, lasts: true, effect: says("no later run of this job waits for an upload, and the target loses all rows that the finished files lack")},
+	}},
+	NextPage: {NextLoad, []answer{
+		{name: Load, effect: says("the next run takes these pages for the whole table, and the target loses all other rows")},
+		{name: AlwaysLoad, lasts: true, effect: says("this job wants only the first pages, so all later runs take them for the whole table")},
 	}},
 }

@@ -65,7 +65,7 @@ func TestTouchedRenamedAndCompressedFilesAreSkipped(t *testing.T) {
 	n.Expect(allIDs, "2")
 }
 
-func TestEqualRowsOfTwoDaysOrShopsAreLoaded(t *testing.T) {
+func TestEqualRowsOfTwoDaysAreLoadedAndThoseOfTwoShopsAsk(t *testing.T) {
 	n := newNights(t)
 	const text = "id\n1\n"
 	monday := n.put("in/north-2026-03-02.csv", text)
@@ -73,10 +73,10 @@ func TestEqualRowsOfTwoDaysOrShopsAreLoaded(t *testing.T) {
 	n.must(os.Rename(monday, n.path("in/north-2026-03-03.csv")))
 	n.loadsInbox(0, "north-2026-03-03.csv has the same content as")
 	n.put("in/south-2026-03-03.csv", text)
-	n.loadsInbox(0, "if it is only a copy")
+	n.loadsInbox(1, "if it is only a copy")
 	n.put("in/west-2026-03-03.csv", text)
-	n.copies(n.path("in/west-*"), 0, "1 new", "--new-files") // the files of the others are not listed, but still there
-	n.Expect(allIDs, "1", "1", "1", "1")
+	n.copies(n.path("in/west-*"), 1, "the same rows twice", "--new-files") // the files of the others are not listed, but still there
+	n.Expect(allIDs, "1", "1")
 }
 
 func TestChangedFileReplacesItsRows(t *testing.T) {

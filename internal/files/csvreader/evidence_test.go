@@ -1,0 +1,98 @@
+package csvreader
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/question"
+)
+
+// evidenceIn returns the kinds of evidence that a reader finds in a folder.
+func evidenceIn(t *testing.T, files map[string]string) string {
+	t.Helper()
+	r := readerOf(t, write(t, files), `{"path":["DIR"],"infer":true}`)
+	if _, err := r.Describe(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	var kinds []string
+	for _, e := range r.Evidence() {
+		kinds = append(kinds, string(e.Kind))
+	}
+	return strings.Join(kinds, " ")
+}
+
+func TestSumIsEvidenceOfATotal(t *testing.T) {
+	for text, want := range map[string]question.Kind{
+		"a,n\nx,10\ny,20\nz,5\nAll,35\n":                question.TotalRow,
+		"a;n\nx;1,50\ny;2,25\nz;0\nw;1\nAlle;4,75\n":    question.TotalRow,
+		"id,n\n1,100\n2,250\n3,5\n9999,355\n":           question.TotalRow,
+		"id,quantity\n1,1\n2,1\n3,2\n4,4\n":             "",
+		"a,n\nx,1\ny,2\nz,3\n":                          "",
+		"a,n\nx,0\ny,0\nz,0\nAll,0\n":                   "",
+		"a,n\nx,10\ny,20\nz,5\nAll,35\nlast of all,7\n": "",
+	} {
+		if got := evidenceIn(t, map[string]string{"f.csv": text}); got != string(want) {
+			t.Errorf("%q shows %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestAnswerLeavesOutTheTotalOfASheet(t *testing.T) {
+	sheet := func(amounts ...int) map[string]string {
+		rows := `<row><c t="inlineStr"><is><t>shop</t></is></c><c t="inlineStr"><is><t>n</t></is></c></row>`
+		for i, amount := range amounts {
+			rows += fmt.Sprintf(`<row><c t="inlineStr"><is><t>%c</t></is></c><c><v>%d</v></c></row>`, 'p'+i, amount)
+		}
+		return map[string]string{"f.xlsx": withRows(t, rows)}
+	}
+	if got := evidenceIn(t, sheet(10, 20, 5, 35)); got != string(question.TotalRow) {
+		t.Errorf("the sheet shows %q", got)
+	}
+	for last, isTotal := range map[int]bool{35: true, 36: false} {
+		r := readerOf(t, write(t, sheet(10, 20, 5, last)), `{"path":["DIR"],"infer":true}`)
+		r.UseAnswers(func(question.Kind) string { return question.Skip })
+		_, err := r.Describe(t.Context())
+		if settings, _ := r.Inferred(); (err == nil) != isTotal || isTotal && !strings.Contains(string(settings), `"skipLastLines":1`) {
+			t.Errorf("with %d in the last row: %s, %v", last, settings, err)
+		}
+	}
+}
+
+func TestAnswerNamesANextPage(t *testing.T) {
+	for envelope, want := range map[string]question.Kind{
+		`"has_more": true`:                      question.NextPage,
+		`"nextPageToken": "a"`:                  question.NextPage,
+		`"@odata.nextLink": "page2"`:            question.NextPage,
+		`"links": {"next": "page2"}`:            question.NextPage,
+		`"meta": {"paging": {"next_page": 2}}`:  question.NextPage,
+		`"has_more": false, "next_cursor": "a"`: "",
+		`"links": {"next": null, "prev": "a"}`:  "",
+		`"next_cursor": ""`:                     "",
+		`"next_update": "tomorrow"`:             "",
+		`"page": 1`:                             "",
+	} {
+		text := `{"data": [{"id": 1, "next": "a row"}],` + "\n" + envelope + "}"
+		if got := evidenceIn(t, map[string]string{"f.json": text}); got != string(want) {
+			t.Errorf("%s shows %q, want %q", envelope, got, want)
+		}
+	}
+}
+
+func TestOnlyAFirstUploadLacksRows(t *testing.T) {
+	for name, want := range map[string]question.Kind{
+		"b.csv.part":      question.UnfinishedUpload,
+		"b.csv._COPYING_": question.UnfinishedUpload,
+		".b.csv.Xk3P9q":   question.UnfinishedUpload,
+		".in.b.csv.":      question.UnfinishedUpload,
+		"a.csv.part":      "",
+		"a.tmp":           "",
+		"~$b.xlsx":        "",
+		".nfs0001":        "",
+		".editor.config":  "",
+	} {
+		if got := evidenceIn(t, map[string]string{"a.csv": "id\n1\n", name: "id\n"}); got != string(want) {
+			t.Errorf("%s shows %q, want %q", name, got, want)
+		}
+	}
+}
