@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/support/question"
@@ -66,6 +67,9 @@ func (w *Writer) followFolder(ctx context.Context, kept keptFiles, source, targe
 	if err != nil {
 		return nil, err
 	}
+	if files, err = w.widestFirst(ctx, files); err != nil {
+		return nil, err
+	}
 	for _, f := range files {
 		if c.typed != nil {
 			var stored []plugins.Column
@@ -86,6 +90,38 @@ func (w *Writer) followFolder(ctx context.Context, kept keptFiles, source, targe
 		return nil, nil
 	}
 	return notCompared(err), nil
+}
+
+// widestFirst decides between the files of several runs that have the newest time. Columns come and go only at the end, so
+// the file with the most columns knows the meaning of each place.
+func (w *Writer) widestFirst(ctx context.Context, files []filesource.File) ([]filesource.File, error) {
+	rivals := 1
+	for rivals < len(files) && files[rivals].ModTime == files[0].ModTime && filetarget.RunOfFile(files[rivals].Name) != filetarget.RunOfFile(files[0].Name) {
+		rivals++
+	}
+	if rivals == 1 {
+		return files, nil
+	}
+	widths := map[filesource.File]int{}
+	for _, f := range files[:rivals] {
+		width, err := w.countColumns(ctx, f)
+		if err != nil && (plugins.ClassOf(err) == plugins.Transient || ctx.Err() != nil) { // the caller passes over a broken file
+			return nil, err
+		}
+		widths[f] = width
+	}
+	files = slices.Clone(files)
+	slices.SortStableFunc(files[:rivals], func(a, b filesource.File) int { return widths[b] - widths[a] })
+	return files, nil
+}
+
+func (w *Writer) countColumns(ctx context.Context, f filesource.File) (int, error) {
+	if w.config.typed != nil {
+		stored, err := w.config.typedSource(w.folderSource(), w.setup).ColumnsIn(ctx, f)
+		return len(stored), err
+	}
+	first, err := readText(ctx, w, f, w.firstFields)
+	return len(first), err
 }
 
 func notCompared(err error) []plugins.Finding {
