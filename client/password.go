@@ -19,13 +19,14 @@ type Password struct {
 }
 
 // ClientPassword returns the password that psql or mysql would use for a login; "" if there is none. It reads .pgpass,
-// PGPASSWORD, .my.cnf and MYSQL_PWD. Do not call it for a URL that somebody else has given.
+// PGPASSWORD, .my.cnf and MYSQL_PWD. Do not call it for a URL that somebody else has given. Use it with WithClientTLS.
 func (c *Client) ClientPassword(p Password) string {
 	return connect.ClientPassword(c.env, p.account)
 }
 
 // WithClientPasswords returns a copy of a native job that has the ClientPassword of each side which lacks its own. That is a
 // side with an unset WEFT_SOURCE_PASSWORD or WEFT_TARGET_PASSWORD, or one that its server refuses without a password.
+// Use it with WithClientTLS.
 func (c *Client) WithClientPasswords(ctx context.Context, j *Job) *Job {
 	return publicJob(connect.WithClientPasswords(ctx, c.env, j.internal()))
 }
@@ -34,6 +35,12 @@ func (c *Client) WithClientPasswords(ctx context.Context, j *Job) *Job {
 // Do not give it a URL from somebody else.
 func (c *Client) WithClientLogins() *Client {
 	return &Client{connect.WithClientLogins(c.env)}
+}
+
+// WithClientTLS returns a Client that obeys what psql and mysql demand of TLS, as by PGSSLMODE or ssl-ca in .my.cnf, in
+// each login that has no password of its own. It also presents their certificate, so do not give it a URL from somebody else.
+func (c *Client) WithClientTLS() *Client {
+	return &Client{connect.WithClientTLS(c.env)}
 }
 
 func publicPassword(v connect.Password) Password {

@@ -166,7 +166,9 @@ func (e *env) prepare(cmd *cobra.Command, _ []string) (err error) {
 	if options.StateDir != "" {
 		e.stateFlag = "--state-dir " + remedy.ShellWord(options.StateDir)
 	}
-	e.client, err = client.New(options)
+	if e.client, err = client.New(options); err == nil {
+		e.client = e.client.WithClientTLS()
+	}
 	return err
 }
 

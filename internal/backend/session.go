@@ -38,6 +38,8 @@ type Config struct {
 	Program string
 	// FetchSecret reads a key of a Secret from Kubernetes. It is nil in a pod of a run.
 	FetchSecret func(*Session, job.MountedSecret) ([]byte, error)
+	// Protect, unless it is nil, adds the protections of this machine's user to open, which is given with its secrets resolved.
+	Protect func(s *Session, given, open *job.Spec) []diag.Diagnostic
 	// Notify gets events, Handler all log records, and OnSecret each secret. All may be nil.
 	Notify   func(Event)
 	Handler  slog.Handler
@@ -151,6 +153,9 @@ func (s *Session) TryResolveSecrets(ctx context.Context, spec *job.Spec) (*job.S
 	open, secrets, found := spec.Resolve(s.secretEnvironment(ctx))
 	s.hide(secrets)
 	s.allowMounted(open)
+	if s.Protect != nil && open != nil && !spec.Resolved {
+		found = append(found, s.Protect(s, spec, open)...)
+	}
 	return open, found
 }
 

@@ -28,10 +28,7 @@ func ClientPassword(env *operation.Env, account clientlogin.Account) string {
 }
 
 func findClientPassword(op *operation.Op, a clientlogin.Account) string {
-	found, skipped := clientlogin.Find(a, op.Home(), func(name string) string {
-		value, _ := op.Getenv(name)
-		return value
-	})
+	found, skipped := clientlogin.Find(a, op.Home(), valuesOf(op.Session))
 	if skipped != "" {
 		op.Warn(job.Warning{Subject: "secrets", Message: "weft does not read " + skipped + ", because others may use it", Hint: "chmod 600 " + job.ShellWord(skipped)})
 	}
@@ -73,9 +70,9 @@ func WithClientPasswords(ctx context.Context, env *operation.Env, j *jobload.Job
 
 // WithClientLogins returns an Env that also tries the ClientPassword when it tests a connection or lists its tables.
 func WithClientLogins(env *operation.Env) *operation.Env {
-	with := *env
+	with := WithClientTLS(env)
 	with.TriesClientPasswords = true
-	return &with
+	return with
 }
 
 // takeClientPassword gives a location its ClientPassword, and reports whether it has got one.
@@ -121,12 +118,12 @@ func wantsPassword(ctx context.Context, op *operation.Op, side job.Side) bool {
 // AccountOf returns the account with which a side logs in. It is zero unless the side has one server of MySQL or
 // PostgreSQL. all has the sides of its job.
 func AccountOf(op *operation.Op, side job.Side, all ...job.Side) clientlogin.Account {
-	a, isSingle := serverOf(op, side)
+	a, isSingle := serverOf(op.Registry, side)
 	if !isSingle {
 		return clientlogin.Account{}
 	}
 	a.IsOnlyServer = !slices.ContainsFunc(all, func(other job.Side) bool {
-		b, isSingle := serverOf(op, other)
+		b, isSingle := serverOf(op.Registry, other)
 		return b.System == a.System && (!isSingle || b.Host != a.Host || b.Port != a.Port)
 	})
 	return a
@@ -134,8 +131,8 @@ func AccountOf(op *operation.Op, side job.Side, all ...job.Side) clientlogin.Acc
 
 // serverOf returns the server and the user of a side. It knows the System also if the side has several servers, or wrong
 // settings.
-func serverOf(op *operation.Op, side job.Side) (a clientlogin.Account, isSingle bool) {
-	p, _ := op.Registry.Reader(side.Plugin)
+func serverOf(registry *plugins.Registry, side job.Side) (a clientlogin.Account, isSingle bool) {
+	p, _ := registry.Reader(side.Plugin)
 	if p.URLs == nil || p.URLs.Schemes[0] != clientlogin.MySQL && p.URLs.Schemes[0] != clientlogin.PostgreSQL {
 		return a, false
 	}

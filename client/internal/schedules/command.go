@@ -19,6 +19,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/clientlogin"
 	"github.com/weft-hadoop/weft/internal/support/secrettext"
 	"github.com/weft-hadoop/weft/internal/ui/schedule"
 )
@@ -31,7 +32,7 @@ var scheduledVariables = []string{"WEFT_CONF_DIR", "HADOOP_CONF_DIR", "HADOOP_HO
 
 // scheduledEnviron returns the environment of a scheduled run, and says what it lacks.
 func scheduledEnviron(env *operation.Env) (environ, notes []string) {
-	environ, names := []string{"HOME=" + env.Config.Home()}, slices.Clone(scheduledVariables)
+	environ, names := []string{"HOME=" + env.Config.Home()}, slices.Concat(scheduledVariables, clientlogin.TLSVariables())
 	for _, s := range jobfile.SiteSettings() {
 		if origin := env.Config.Site.Origin(s.Key); strings.HasPrefix(origin, "WEFT_") {
 			names = append(names, origin)

@@ -35,6 +35,9 @@ func (s *starter) renewPasswords(ctx context.Context) error {
 			value, _ := s.op.Getenv(variable)
 			return value != ""
 		})
+		if err := connect.CheckClientTLS(s.op, s.Spec, s.op.Secrets); err != nil {
+			return err
+		}
 		maps.Copy(secrets, s.op.RereadSecrets(ctx, s.Spec))
 		if !isGiven && maps.Equal(stored, secrets) {
 			return s.noNewPasswordError()

@@ -1,4 +1,4 @@
-// Package clientlogin finds the passwords that psql and mysql would use.
+// Package clientlogin finds the passwords that psql and mysql would use, and what those clients demand of TLS.
 //
 // Those clients talk to one server, but a job has two. So a password that names no host counts only if the job has one
 // server of its system.
@@ -41,19 +41,24 @@ type entry struct {
 // Find returns the first password that fits the account, in the order of its client; zero if there is none. skipped
 // names a file that others may use, and that the client would ignore too.
 func Find(a Account, home string, getenv func(string) string) (_ Found, skipped string) {
-	var entries []entry
-	switch a.System {
-	case PostgreSQL:
-		entries, skipped = postgresEntries(home, getenv)
-	case MySQL:
-		entries, skipped = mysqlEntries(home, getenv)
-	}
+	entries, skipped := entriesOf(a.System, home, getenv)
 	for _, e := range entries {
 		if e.Password != "" && e.fits(a) {
 			return e.Found, ""
 		}
 	}
 	return Found{}, skipped
+}
+
+// entriesOf returns the entries of a system's client. The first one has the client's default server, even without a password.
+func entriesOf(system, home string, getenv func(string) string) (entries []entry, skipped string) {
+	switch system {
+	case PostgreSQL:
+		return postgresEntries(home, getenv)
+	case MySQL:
+		return mysqlEntries(home, getenv)
+	}
+	return nil, ""
 }
 
 func (e entry) fits(a Account) bool {
@@ -101,52 +106,12 @@ func postgresEntries(home string, getenv func(string) string) (entries []entry, 
 
 func mysqlEntries(home string, getenv func(string) string) (entries []entry, skipped string) {
 	file := filepath.Join(home, ".my.cnf")
-	text, isOpen := readPrivate(file, 0o002)
+	o, isOpen := clientOptions(file)
 	if isOpen {
 		skipped = file
 	}
-	o := clientOptions(text)
 	return []entry{
 		{Found: Found{o["password"], file}, host: o["host"], port: o["port"], user: o["user"]},
 		{Found: Found{getenv("MYSQL_PWD"), "MYSQL_PWD"}, host: getenv("MYSQL_HOST"), port: getenv("MYSQL_TCP_PORT")},
 	}, skipped
-}
-
-// clientOptions reads the groups of an option file that the client mysql reads. The last value counts.
-func clientOptions(text string) map[string]string {
-	options, isOfClient := map[string]string{}, false
-	for line := range strings.Lines(text) {
-		line = strings.TrimSpace(line)
-		if group, isGroup := strings.CutPrefix(line, "["); isGroup {
-			group, _, _ = strings.Cut(strings.ToLower(group), "]")
-			isOfClient = group == "client" || group == "mysql" || group == "client-mariadb" || group == "mariadb-client"
-		} else if name, value, ok := strings.Cut(line, "="); ok && isOfClient {
-			options[strings.TrimSpace(name)] = optionValue(value)
-		}
-	}
-	return options
-}
-
-var optionEscapes = strings.NewReplacer(`\b`, "\b", `\t`, "\t", `\n`, "\n", `\r`, "\r", `\s`, " ", `\\`, `\`, `\"`, `"`, `\'`, `'`)
-
-// optionValue removes a comment, quotes and escapes.
-func optionValue(text string) string {
-	var quote byte
-	for i := 0; i < len(text); i++ {
-		switch c := text[i]; {
-		case c == '\\' && quote != 0:
-			i++
-		case c == '#' && quote == 0:
-			text = text[:i]
-		case c == quote:
-			quote = 0
-		case quote == 0 && (c == '"' || c == '\''):
-			quote = c
-		}
-	}
-	text = strings.TrimSpace(text)
-	if last := len(text) - 1; last > 0 && text[0] == text[last] && (text[0] == '"' || text[0] == '\'') {
-		text = text[1:last]
-	}
-	return optionEscapes.Replace(text)
 }

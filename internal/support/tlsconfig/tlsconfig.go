@@ -2,6 +2,7 @@
 package tlsconfig
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -66,7 +67,7 @@ func (t TLS) Config(address string) (*tls.Config, error) {
 		}
 	}
 	if t.Cert != "" {
-		pair, err := tls.LoadX509KeyPair(t.Cert, t.Key)
+		pair, err := readKeyPair(t.Cert, t.Key)
 		if err != nil {
 			return nil, fmt.Errorf("read the client's certificate: %w", err)
 		}
@@ -82,14 +83,36 @@ func (t TLS) Config(address string) (*tls.Config, error) {
 	return c, nil
 }
 
-func readAuthorities(path string) (*x509.CertPool, error) {
-	pem, err := os.ReadFile(path)
+// IsPEM reports whether a text is the content of a PEM file. CA, Cert and Key may have that in place of a path.
+func IsPEM(text string) bool { return strings.Contains(text, "-----BEGIN ") }
+
+func readPEM(setting string) ([]byte, error) {
+	if IsPEM(setting) {
+		return []byte(setting), nil
+	}
+	return os.ReadFile(setting)
+}
+
+func readKeyPair(cert, key string) (tls.Certificate, error) {
+	certPEM, certErr := readPEM(cert)
+	keyPEM, keyErr := readPEM(key)
+	if err := cmp.Or(certErr, keyErr); err != nil {
+		return tls.Certificate{}, err
+	}
+	return tls.X509KeyPair(certPEM, keyPEM)
+}
+
+func readAuthorities(setting string) (*x509.CertPool, error) {
+	pem, err := readPEM(setting)
 	if err != nil {
 		return nil, fmt.Errorf("read certificate authorities: %w", err)
 	}
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(pem) {
-		return nil, fmt.Errorf("read certificate authorities: no certificate in %s", path)
+		if IsPEM(setting) {
+			setting = "their PEM text"
+		}
+		return nil, fmt.Errorf("read certificate authorities: no certificate in %s", setting)
 	}
 	return pool, nil
 }
