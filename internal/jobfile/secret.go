@@ -38,6 +38,14 @@ func (l *loader) secrets(which string, parameter *jsontree.Node, config reflect.
 			return
 		}
 		l.environment(n, setting)
+		if !secrettext.IsURLWithPassword(n.Text) {
+			return
+		}
+		l.spec.Secrets = append(l.spec.Secrets, "/"+which+pointer) // a variable has brought the password
+		if strings.HasPrefix(pointer+"/", "/path/") {
+			n.Text = secrettext.MaskLine(n.Text)
+			l.fail(diag.Whole(n), diag.CodeSecretRef, setting, "the variable has a URL with a password, which is no path", `the URL of a database belongs into "url"`)
+		}
 	})
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/location"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/jobfile"
@@ -145,7 +146,11 @@ func (s *userSite) references() (list []string) {
 
 // apply changes the text, and returns an Env that has the changed connection.
 func (s *userSite) apply(e Edit) (_ *operation.Env, err error) {
-	values := append([]Value{{Path: jobtext.Path{"url"}, Text: e.URL}}, e.Values...)
+	var password string
+	if e.URL, password, err = location.FromVariable(s.env, "connection "+e.Name, e.URL); err != nil {
+		return nil, err
+	}
+	values := append([]Value{{Path: jobtext.Path{"url"}, Text: e.URL}, {Path: jobtext.Path{"password"}, Text: password, IsSecret: true}}, e.Values...)
 	isChanged := func(v Value) bool { return v.Text != s.text.Text(s.path(v.Path...)) }
 	hasMoved := e.Moves(Text(s.env, e.Name))
 	before := s.references()

@@ -89,6 +89,7 @@ type Builder struct {
 
 // NewBuilder returns a builder that has not located its source and its target yet.
 func NewBuilder(env *operation.Env, o Options) *Builder {
+	o.Source, o.Target = location.FromParam(o.Source, o.Params), location.FromParam(o.Target, o.Params)
 	return &Builder{Options: o, Env: env, JobSetting: map[string]any{}, transforms: map[string]*transformText{}}
 }
 

@@ -29,6 +29,8 @@ type Location struct {
 	Request    plugins.URLRequest
 	// HasOtherPassword says that its password is in the variable of the other side.
 	HasOtherPassword bool
+	// password is the reference to the variable that has the URL with its password; see FromVariable.
+	password string
 
 	// The rest is set by locate.
 	plugins.Address
@@ -58,7 +60,12 @@ func Find(env *operation.Env, side, text, format string) (*Location, error) {
 // FindRequested finds the location of any request, such as one that only reads a target.
 func FindRequested(env *operation.Env, side string, request plugins.URLRequest) (*Location, error) {
 	request.User = env.UserName()
-	l, text := &Location{Side: side, Request: request}, request.URL
+	text, password, err := FromVariable(env, Role(side), request.URL)
+	if err != nil {
+		return nil, err
+	}
+	request.URL = text
+	l := &Location{Side: side, Request: request, password: password}
 	scheme, isURL := siteconf.SchemeOf(text)
 	first, rest, hasPath := strings.Cut(text, "/")
 	_, isConnection := env.Config.Site.Latest().Connections[first]
@@ -66,7 +73,7 @@ func FindRequested(env *operation.Env, side string, request plugins.URLRequest) 
 	case text == "":
 		return nil, l.Refuse("", "it is empty")
 	case siteconf.HasPassword(text):
-		return nil, l.Refuse("remove it: weft asks for it on a terminal, and reads it from "+PasswordVariableOf(side)+" or from a named connection",
+		return nil, l.Refuse("remove it: weft asks for it on a terminal, and reads it from "+PasswordVariableOf(side)+" or from a named connection. Write a URL in a variable as '${env:NAME}'",
 			"the URL has a password, which other users of this machine can see")
 	case isConnection:
 		connection, p, err := env.Config.Site.FindConnection(env.Registry, first)
@@ -142,6 +149,11 @@ func Locate(env *operation.Env, l *Location) (err error) {
 	}
 	if l.Name != "" {
 		l.leaveToConnection()
+	}
+	if l.password != "" && !l.Has("password") {
+		return l.Refuse("remove it from the variable", "the URL has a password, but plugin %s takes none", l.Provider.Name)
+	} else if l.password != "" {
+		l.Settings["password"] = l.password
 	}
 	l.locateSheet()
 	l.defaults = maps.Clone(l.Settings)

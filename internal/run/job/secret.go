@@ -31,6 +31,8 @@ import (
 //	"password": "${secret:shop.pw}"      an alias of Hadoop's credential providers
 //	"password": "${kubernetes:shop/pw}"  a key of a Secret, which is read later; see job.MountedSecret
 //
+// If the reference of a password leads to a URL with a password, as DATABASE_URL is one, it stands for that password.
+//
 // Secrets are settings of type plugins.Secret, strings under keys such as password or token,
 // and URLs with a password. Elsewhere, ${env:NAME} is replaced when the job is loaded.
 
@@ -133,6 +135,9 @@ func (w Environment) resolve(pointer, text string) (string, []diag.Diagnostic) {
 		found = append(found, diagnostics...)
 		return value
 	})
+	if _, password := secrettext.CutPassword(value); password != "" && value != text && strings.HasSuffix(pointer, "/password") {
+		return password, found
+	}
 	return value, found
 }
 

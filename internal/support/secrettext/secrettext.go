@@ -1,6 +1,7 @@
 package secrettext
 
 import (
+	"net/url"
 	"slices"
 	"strings"
 
@@ -51,6 +52,29 @@ func IsClearSecret(key, text string) bool {
 // IsURLWithPassword reports whether text has a password in one of the forms that URLs use.
 func IsURLWithPassword(text string) bool {
 	return URLPassword().MatchString(text) || PropertyPassword().MatchString(text) || UserInfo().MatchString(text) || OracleLogin().MatchString(text)
+}
+
+// loginOfURL has the beginning of a URL up to its user, and the password after that.
+var loginOfURL = lazyregexp.New(`^(?i)([a-z][a-z0-9+:]*://[^/:@?]*):([^/?]*)@`)
+
+// passwordParameter is the parameter password of a URL, with the separators around it.
+var passwordParameter = lazyregexp.New(`(?i)([?&])password=([^&]*)&?`)
+
+// CutPassword returns a URL without the password that follows its user or is its parameter, and that password, decoded.
+// It returns any other text as it is.
+func CutPassword(text string) (rest, password string) {
+	decode := url.PathUnescape
+	if m := loginOfURL().FindStringSubmatch(text); m != nil {
+		rest, password = m[1]+"@"+text[len(m[0]):], m[2]
+	} else if m := passwordParameter().FindStringSubmatch(text); m != nil && strings.Contains(text, "://") {
+		rest, password, decode = strings.TrimRight(strings.Replace(text, m[0], m[1], 1), "?&"), m[2], url.QueryUnescape
+	} else {
+		return text, ""
+	}
+	if plain, err := decode(password); err == nil {
+		password = plain
+	}
+	return rest, password
 }
 
 // Parts returns the parts of a secret to mask: the passwords of a URL, or else the whole value.
