@@ -114,6 +114,8 @@ type Info struct {
 	ModTime time.Time   // to the millisecond, exactly as the back end reports it (YARN compares it)
 	Owner   string      // may be "" where the back end has none
 	Group   string      // may be "" where the back end has none
+	// HasACL says that the bits of the group in Perm are the mask of an ACL. Only HDFS tells that.
+	HasACL bool
 	// Unreadable says why this back end cannot read what the file holds; "" if it can.
 	Unreadable string
 }

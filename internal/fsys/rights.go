@@ -29,10 +29,15 @@ type NamedRight struct {
 type RightsKeeper interface {
 	// Rights describes a file or a folder.
 	Rights(ctx context.Context, name string) (Rights, error)
-	// SetOwner changes the owner and the group. An empty one stays. It follows no link at name.
-	SetOwner(ctx context.Context, name, owner, group string) error
+	OwnerSetter
 	// SetRights sets Mode and Named. The umask does not apply, and a default ACL stays. It follows no link at name.
 	SetRights(ctx context.Context, name string, r Rights) error
+}
+
+// OwnerSetter is implemented by back ends with owners or groups. Use [SetOwner].
+type OwnerSetter interface {
+	// SetOwner changes the owner and the group. An empty one stays. A RightsKeeper follows no link at name.
+	SetOwner(ctx context.Context, name, owner, group string) error
 }
 
 // RightsOf returns ErrUnsupported if the back end has no owners.
@@ -45,7 +50,7 @@ func RightsOf(ctx context.Context, f FS, name string) (Rights, error) {
 
 // SetOwner returns ErrUnsupported if the back end has no owners.
 func SetOwner(ctx context.Context, f FS, name, owner, group string) error {
-	if k, ok := f.(RightsKeeper); ok {
+	if k, ok := f.(OwnerSetter); ok {
 		return k.SetOwner(ctx, name, owner, group)
 	}
 	return ErrUnsupported

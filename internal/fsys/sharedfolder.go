@@ -22,15 +22,15 @@ func Grant(ctx context.Context, f FS, dir string, want Rights) error {
 	}
 	want = want.For(has.Owner, has.Group)
 	err = SetRights(ctx, f, dir, want)
-	if err != nil && len(want.Named) > 0 && !mayPass(ctx, err) {
+	if err != nil && len(want.Named) > 0 && !MayPass(ctx, err) {
 		want.Named = nil
 		err = SetRights(ctx, f, dir, want)
 	}
 	return err
 }
 
-// mayPass reports whether the same call may succeed later.
-func mayPass(ctx context.Context, err error) bool {
+// MayPass reports whether the same call may succeed later.
+func MayPass(ctx context.Context, err error) bool {
 	if err == nil || errors.Is(err, ErrUnsupported) {
 		return false
 	}
@@ -57,7 +57,7 @@ func adjustRights(ctx context.Context, f FS, dir string, choose func(has Rights)
 			err = Grant(ctx, f, dir, want)
 		}
 	}
-	if mayPass(ctx, err) {
+	if MayPass(ctx, err) {
 		return err
 	}
 	return nil
@@ -75,7 +75,7 @@ func mkdirAndRename(ctx context.Context, f FS, dir string, perm fs.FileMode, cho
 		tried = append(tried, path.Join(path.Dir(dir), fmt.Sprintf(".%s.new%d", path.Base(dir), len(tried)+1)))
 		err = f.Mkdir(ctx, tried[len(tried)-1], perm)
 	}
-	if mayPass(ctx, err) {
+	if MayPass(ctx, err) {
 		return err
 	}
 	if err != nil { // the name may be too long for a suffix. Any other error comes again, with the name that the user knows
@@ -107,7 +107,7 @@ func ignoreExisting(err error) error {
 // mkdirBelow calls choose only if the parent is shared. isPrivate says that it is not.
 func mkdirBelow(ctx context.Context, f FS, dir string, perm fs.FileMode, choose func(parent, has Rights) Rights) (isPrivate bool, _ error) {
 	parent, err := RightsOf(ctx, f, path.Dir(dir))
-	if mayPass(ctx, err) {
+	if MayPass(ctx, err) {
 		return false, err
 	}
 	if err != nil || !parent.IsShared() { // Mkdir reports a missing parent

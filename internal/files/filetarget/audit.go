@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"maps"
 	"path"
 	"slices"
+	"sync"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -42,9 +44,17 @@ func (t *Target) auditedFiles(ctx context.Context, units iter.Seq[plugins.Manife
 
 // auditSizes looks for sealed files in the listings of their folders.
 func (t *Target) auditSizes(ctx context.Context, files []sealedFile) error {
+	rights := map[fsys.Info]bool{}
+	var mu sync.Mutex
+	t.sealedRights = fsys.Info{}
 	for len(files) > 0 {
 		dirs, n := foldersOf(files)
 		list := t.listing()
+		list.visit = func(f fsys.Info) {
+			mu.Lock()
+			defer mu.Unlock()
+			rights[listedRights(f)] = true
+		}
 		if err := t.listAhead(ctx, list, dirs); err != nil {
 			return err
 		}
@@ -63,6 +73,9 @@ func (t *Target) auditSizes(ctx context.Context, files []sealedFile) error {
 		}
 		files = files[n:]
 	}
+	if len(rights) == 1 {
+		t.sealedRights = slices.Collect(maps.Keys(rights))[0]
+	}
 	return nil
 }
 
@@ -80,6 +93,8 @@ func foldersOf(files []sealedFile) (dirs []string, n int) {
 type listing struct {
 	fs      fsys.Reader
 	folders map[string]map[string]int64 // sizes by name, by folder
+	// visit, unless it is nil, gets each entry that is read. Several goroutines may call it.
+	visit func(fsys.Info)
 }
 
 func (t *Target) listing() *listing {
@@ -107,6 +122,9 @@ func (l *listing) read(ctx context.Context, dir string) (map[string]int64, error
 	sizes := make(map[string]int64, len(entries))
 	for _, e := range entries {
 		sizes[e.Name] = e.Size
+		if l.visit != nil {
+			l.visit(e)
+		}
 	}
 	return sizes, nil
 }

@@ -16,14 +16,14 @@ import (
 )
 
 // Prepare implements plugins.Committer. It checks that the target may be written, and creates the
-// folder of the run. If that folder exists, it changes nothing.
+// folder of the run. If that folder exists, it changes no file.
 func (t *Target) Prepare(ctx context.Context) error {
 	if err := t.openFS(ctx); err != nil {
 		return err
 	}
 	switch _, err := t.staging(ctx); {
-	case err == nil:
-		return nil
+	case err == nil: // a kill may have left it open
+		return filesource.Classed(t.at.String(), t.closeStaging(ctx, t.listOldFiles))
 	case !errors.Is(err, errNotExist):
 		return filesource.Classed(t.at.String(), err)
 	}
@@ -42,16 +42,21 @@ func (t *Target) Prepare(ctx context.Context) error {
 	if _, err := t.replaced(ctx); err != nil {
 		return err
 	}
-	return filesource.Classed(t.at.String(), t.prepareInside(ctx))
+	return filesource.Classed(t.at.String(), t.prepareInside(ctx, t.listOldFiles))
 }
 
-func (t *Target) prepareInside(ctx context.Context) error {
+// prepareInside creates the folder of the run in the target. listOld is for closeStaging.
+func (t *Target) prepareInside(ctx context.Context, listOld func(context.Context) (string, []fsys.Info, error)) error {
 	name := t.publisher().stagingPlaces()[0]
 	isPrivate, err := fsys.MkdirPrivateOrForWriters(ctx, t.fs, name)
-	if isPrivate && err == nil {
-		t.found = stagingFolder{name: name, isPrivate: true}
+	if err != nil {
+		return err
 	}
-	return err
+	if !isPrivate {
+		return t.closeStaging(ctx, listOld)
+	}
+	t.found = stagingFolder{name: name, isPrivate: true}
+	return nil
 }
 
 // replaced lists the old files that the commit moves away, because of the mode or because the run has
@@ -242,6 +247,9 @@ func (t *Target) applyMkdir(ctx context.Context, s step) error {
 		err = fsys.EnsureDir(ctx, t.fs, s.To, perm)
 	} else {
 		err = fsys.MkdirShared(ctx, t.fs, s.To, perm)
+	}
+	if err == nil && s.Rights != nil {
+		err = t.keepRightsOfFolder(ctx, s.To, *s.Rights)
 	}
 	if errors.Is(err, errNotExist) && s.Unless != "" {
 		if there, lookErr := fsys.Exists(ctx, t.fs, s.Unless); there || lookErr != nil {

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -53,6 +54,8 @@ type step struct {
 	While string `json:"while,omitempty"`
 	// Withheld are the permission bits that a new folder does not get, because the folder that it replaces lacks them.
 	Withheld fs.FileMode `json:"withheld,omitempty"`
+	// Rights are those of that folder, which the new one gets too. It is nil in the plans of earlier releases.
+	Rights *fsys.Rights `json:"rights,omitempty"`
 	// Old are the files that a swap replaces. It is nil in the plans of earlier releases.
 	Old fileTimes `json:"old,omitzero"`
 	// Text is the content of a small file.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
@@ -18,6 +19,9 @@ func (t renamer) planFolder(ctx context.Context, p *planner, staging string, fil
 	case err != nil:
 		return err
 	default:
+		if err := t.keepFolderRights(ctx, files, old); err != nil {
+			return err
+		}
 		p.oldFolder(ctx, staging, files, old)
 	}
 	return nil
@@ -112,11 +116,11 @@ func (t renamer) inspect(ctx context.Context, s *partitionState, getsFiles bool)
 	overwrites := s.IsLoaded && t.Mode == Overwrite
 	s.isWhole = getsFiles && s.Name != "" && s.dir == path.Join(t.at.Name, s.Name) && (overwrites && !t.EmptiesFirst || !s.exists)
 	if s.exists && (s.isWhole || t.Versioned) {
-		info, err := t.fs.Stat(ctx, s.dir)
+		rights, err := t.lookAtRights(ctx, s.dir)
 		if err != nil {
 			return err
 		}
-		s.withheld = 0o077 &^ info.Perm
+		s.withheld, s.rights = 0o077&^(rights.Mode&^groupBits|rights.Mask()<<3), &rights
 	}
 	switch {
 	case t.Versioned: // the old folder stays as it is
@@ -147,6 +151,9 @@ func (t renamer) planPartitions(ctx context.Context, gather, publish *planner, p
 		gather.makeBackupFolder(backup)
 	}
 	for _, s := range partitions {
+		if err := Table(t).keepPartitionRights(ctx, s); err != nil {
+			return filesource.Classed("write to "+s.Location, err)
+		}
 		t.planPartition(gather, publish, s, backup)
 	}
 	return nil
@@ -155,14 +162,14 @@ func (t renamer) planPartitions(ctx context.Context, gather, publish *planner, p
 // planPartition adds the operations of one partition. A whole new folder is filled in the folder of the run.
 func (t renamer) planPartition(gather, publish *planner, s partitionState, backup string) {
 	if t.Versioned {
-		gather.add(doMkdirAll, "make "+s.newDir, step{To: s.newDir, Withheld: s.withheld})
+		gather.add(doMkdirAll, "make "+s.newDir, step{To: s.newDir, Withheld: s.withheld, Rights: s.rights})
 		gather.moveAll(s.files, s.newDir, s.newDir)
 		return
 	}
 	away := path.Join(backup, replacedName, t.hash(), s.Name)
 	if s.isWhole {
 		out := path.Join(t.inside(), outName+strconv.Itoa(s.number))
-		gather.add(doMkdir, "make "+out, step{To: out, Unless: s.dir, Withheld: s.withheld})
+		gather.add(doMkdir, "make "+out, step{To: out, Unless: s.dir, Withheld: s.withheld, Rights: s.rights})
 		gather.moveAll(s.files, out, s.dir)
 		publish.add(doSwap, fmt.Sprintf("rename %s to %s", out, s.dir), step{From: out, To: s.dir, Final: away, Old: s.oldFiles})
 		return

@@ -55,11 +55,11 @@ func (t Table) Prepare(ctx context.Context) error {
 	}
 	err := errNotExist // an object store does not notice a missing parent
 	if t.store == nil {
-		err = t.prepareInside(ctx)
+		err = t.prepareInside(ctx, t.listOldPartition)
 	}
 	if errors.Is(err, errNotExist) {
 		if err = fsys.MkdirAllShared(ctx, t.fs, t.at.Name, dirPerm); err == nil {
-			err = t.prepareInside(ctx)
+			err = t.prepareInside(ctx, t.listOldPartition)
 		}
 	}
 	return filesource.Classed(t.at.String(), err)

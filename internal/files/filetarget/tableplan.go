@@ -52,6 +52,8 @@ type partitionState struct {
 	oldFiles fileTimes
 	// withheld are the permission bits of group and others that the old folder lacks.
 	withheld fs.FileMode
+	// rights are those of the old folder, if a new one takes its place.
+	rights *fsys.Rights
 	// number counts the partitions of a commit. files are the new ones, which belong into newDir: dir, or a version.
 	number int
 	files  []sealedFile

@@ -118,6 +118,8 @@ type Target struct {
 	found stagingFolder
 	// hasAudited says that this value has checked the sizes of all sealed files, for the commit plan that it has made.
 	hasAudited bool
+	// sealedRights are the listedRights that all sealed files had in the last audit; zero if they differ.
+	sealedRights fsys.Info
 	// keepsReceipt is set by KeepReceipt.
 	keepsReceipt bool
 }
@@ -138,7 +140,8 @@ var (
 
 // Permissions of new files and folders, before the umask. The umask is that of the process on a local
 // disk, and fs.permissions.umask-mode on HDFS. The target and its files get Hadoop's usual
-// permissions. Those who may write a folder may also write the folders that a run creates in it. Only they may
+// permissions, unless they replace others; see keptrights.go.
+// Those who may write a folder may also write the folders that a run creates in it. Only they may
 // read the folder of the run, which they need to complete or remove it.
 const (
 	dirPerm  fs.FileMode = 0o777

@@ -32,7 +32,7 @@ type uploader struct{ *Target }
 
 func (t uploader) stagingPlaces() []string { return []string{t.uploadStaging()} }
 
-func (t uploader) prepareNew(ctx context.Context) error { return t.prepareInside(ctx) }
+func (t uploader) prepareNew(ctx context.Context) error { return t.prepareInside(ctx, t.listOldFiles) }
 
 func (t uploader) eachStaging(ctx context.Context, visit func(ctx context.Context, run, staging string) error) error {
 	return t.eachRunFolder(ctx, t.at.Name, func(ctx context.Context, run, folder string) error {

@@ -217,6 +217,12 @@ func (c *conn) Space(string) (fsys.Space, error) {
 	return fsys.Space{}, &remote.Refusal{Kind: fsys.ErrUnsupported}
 }
 
+// Chmod is not offered, because FTP does not tell the modes of files.
+func (c *conn) Chmod(string, fs.FileMode) error { return &remote.Refusal{Kind: fsys.ErrUnsupported} }
+
+// SetGroup has no command in FTP.
+func (c *conn) SetGroup(string, string) error { return &remote.Refusal{Kind: fsys.ErrUnsupported} }
+
 // refusal turns a permanent negative reply into a *remote.Refusal. Other errors stay as they
 // are, so the session is closed and the engine tries again.
 func refusal(err error) error { return refusalOr(nil, err) }

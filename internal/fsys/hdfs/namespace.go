@@ -60,7 +60,7 @@ func (f *FS) List(ctx context.Context, dir string) ([]fsys.Info, error) {
 func info(s nn.Status, name string) fsys.Info {
 	return fsys.Info{
 		Name: name, Size: s.Length, Dir: s.Kind == nn.Dir, Perm: fs.FileMode(s.Perm).Perm(),
-		ModTime: s.ModTime, Owner: s.Owner, Group: s.Group,
+		ModTime: s.ModTime, Owner: s.Owner, Group: s.Group, HasACL: s.HasACL,
 	}
 }
 

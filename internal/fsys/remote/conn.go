@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
@@ -38,6 +39,10 @@ type Conn interface {
 	// Store writes a file. It reads content only after the server has accepted the name.
 	Store(name string, exclusive bool, content io.Reader) error
 	Mkdir(name string) error
+	// Chmod sets the permission bits. A folder keeps its setgid bit.
+	Chmod(name string, perm fs.FileMode) error
+	// SetGroup takes the Group of an Info.
+	SetGroup(name, group string) error
 	// Rename asks the server to replace an existing file, or not to. Some servers ignore that.
 	Rename(from, to string, replace bool) error
 	// Remove removes a file, a link or an empty folder.

@@ -3,6 +3,7 @@ package remote
 import (
 	"context"
 	"io"
+	"io/fs"
 	"path"
 	"strings"
 
@@ -54,6 +55,14 @@ func (c *homeConn) List(dir string) ([]Entry, error)     { return inHome(c, dir,
 func (c *homeConn) Space(dir string) (fsys.Space, error) { return inHome(c, dir, c.Conn.Space) }
 func (c *homeConn) Mkdir(name string) error              { return c.change(name, c.Conn.Mkdir) }
 func (c *homeConn) Remove(name string) error             { return c.change(name, c.Conn.Remove) }
+
+func (c *homeConn) Chmod(name string, perm fs.FileMode) error {
+	return c.change(name, func(name string) error { return c.Conn.Chmod(name, perm) })
+}
+
+func (c *homeConn) SetGroup(name, group string) error {
+	return c.change(name, func(name string) error { return c.Conn.SetGroup(name, group) })
+}
 
 func (c *homeConn) Open(name string, size int64) (Download, error) {
 	return inHome(c, name, func(name string) (Download, error) { return c.Conn.Open(name, size) })

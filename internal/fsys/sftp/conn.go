@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"strconv"
 
 	"github.com/pkg/sftp"
 	"golang.org/x/crypto/ssh"
@@ -65,6 +66,9 @@ func infoOf(i fs.FileInfo) fsys.Info {
 	info := fsys.Info{Name: i.Name(), Dir: i.IsDir(), Perm: i.Mode().Perm(), ModTime: i.ModTime()}
 	if !info.Dir {
 		info.Size = i.Size()
+	}
+	if stat, ok := i.Sys().(*sftp.FileStat); ok {
+		info.Group = strconv.FormatUint(uint64(stat.GID), 10)
 	}
 	return info
 }
@@ -144,6 +148,30 @@ func (u untimed) Read(p []byte) (int, error) {
 func (c *conn) Mkdir(name string) error {
 	defer c.socket.await()()
 	return refusal(c.client.Mkdir(name))
+}
+
+func (c *conn) Chmod(name string, perm fs.FileMode) error {
+	defer c.socket.await()()
+	info, err := c.client.Stat(name)
+	if err == nil {
+		err = c.client.Chmod(name, perm.Perm()|info.Mode()&fs.ModeSetgid)
+	}
+	return refusal(err)
+}
+
+// SetGroup repeats the owner, because the protocol sets only both.
+func (c *conn) SetGroup(name, group string) error {
+	defer c.socket.await()()
+	info, err := c.client.Stat(name)
+	if err != nil {
+		return refusal(err)
+	}
+	gid, err := strconv.Atoi(group)
+	stat, ok := info.Sys().(*sftp.FileStat)
+	if err != nil || !ok {
+		return &remote.Refusal{Kind: fsys.ErrUnsupported}
+	}
+	return refusal(c.client.Chown(name, int(stat.UID), gid))
 }
 
 func (c *conn) Rename(from, to string, replace bool) error {
