@@ -1,8 +1,11 @@
 package filetarget
 
 import (
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/rand"
+	"encoding/binary"
 	"errors"
-	"hash/crc32"
 	"os"
 	"slices"
 	"strings"
@@ -11,18 +14,19 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// spill stores packed rows in a local file. The file is unlinked, so it disappears with the process.
+// spill stores packed rows in a local file. The file is unlinked, so it disappears with the process. Its blocks
+// stay on the disk, so they are encrypted with a key that only this value has.
 type spill struct {
 	file  *os.File // nil until the first batch
+	box   cipher.AEAD
 	bytes int64
 	buf   []byte
 }
 
 // extent is a part of the file.
 type extent struct {
-	offset   int64
-	bytes    int
-	checksum uint32
+	offset int64
+	bytes  int
 }
 
 // put stores some rows.
@@ -36,22 +40,37 @@ func (s *spill) put(packed []byte) (_ extent, err error) {
 			return extent{}, spillError(err)
 		}
 	}
-	at := extent{offset: s.bytes, bytes: len(packed), checksum: crc32.ChecksumIEEE(packed)}
-	s.bytes += int64(len(packed))
-	_, err = s.file.Write(packed)
+	if s.box == nil {
+		key := make([]byte, 32)
+		_, _ = rand.Read(key)           // it never fails
+		block, _ := aes.NewCipher(key)  // it takes every key of 32 bytes
+		s.box, _ = cipher.NewGCM(block) // it takes every AES cipher
+	}
+	s.buf = s.box.Seal(s.buf[:0], s.nonce(s.bytes), packed, nil)
+	at := extent{offset: s.bytes, bytes: len(s.buf)}
+	s.bytes += int64(len(s.buf))
+	_, err = s.file.Write(s.buf)
 	return at, spillError(err)
 }
 
-// get returns stored rows. They are valid until the next call.
+// get returns stored rows. They are valid until the next call of put or get.
 func (s *spill) get(at extent) ([]byte, error) {
 	s.buf = slices.Grow(s.buf[:0], at.bytes)[:at.bytes]
 	if _, err := s.file.ReadAt(s.buf, at.offset); err != nil {
 		return nil, spillError(err)
 	}
-	if crc32.ChecksumIEEE(s.buf) != at.checksum {
+	packed, err := s.box.Open(s.buf[:0], s.nonce(at.offset), s.buf, nil)
+	if err != nil {
 		return nil, spillError(errors.New("the disk has returned other bytes than were written"))
 	}
-	return s.buf, nil
+	return packed, nil
+}
+
+// nonce is unique because each extent has its own offset.
+func (s *spill) nonce(offset int64) []byte {
+	nonce := make([]byte, s.box.NonceSize())
+	binary.LittleEndian.PutUint64(nonce, uint64(offset))
+	return nonce
 }
 
 func (s *spill) close() error {
