@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/internal/tablerun"
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -50,16 +52,18 @@ func (m *Master) result(ctx context.Context) *job.Result {
 
 // report ends the application.
 func (m *Master) report(ctx context.Context, r *job.Result) error {
-	diagnostics := r.Cause
-	if r.Hint != "" {
-		diagnostics += "\n" + r.Hint
-	}
 	ctx, cancel := step.ShutdownContext(context.WithoutCancel(ctx), m.o.Spec)
 	defer cancel()
-	if err := m.o.Resources.Finish(ctx, Final{State: r.State, Diagnostics: diagnostics, TrackingURL: r.TrackingURL}); err != nil {
+	if err := m.o.Resources.Finish(ctx, FinalOf(r)); err != nil {
 		return fmt.Errorf("finish application: %w", err)
 	}
 	return nil
+}
+
+// FinalOf returns the final status of a run with a result.
+func FinalOf(r *job.Result) Final {
+	cause, hint := errcode.ForOutsiders(r)
+	return Final{State: r.State, Diagnostics: strings.TrimSpace(cause + "\n" + hint), TrackingURL: r.TrackingURL}
 }
 
 // handleOpenError ends a run whose folder cannot be opened.

@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/enginetest"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
@@ -264,8 +265,8 @@ func TestPermanentErrorFailsAfterItsAttempts(t *testing.T) {
 			!strings.Contains(result.Cause, "failed 4 times") || !strings.Contains(result.Cause, "disk full") {
 			t.Errorf("result %+v", result)
 		}
-		if !strings.HasPrefix(l.host.final.Diagnostics, "split 0 failed 4 times") {
-			t.Errorf("diagnostics %q do not begin with the cause", l.host.final.Diagnostics)
+		if said := l.host.final.Diagnostics; !strings.HasPrefix(said, errcode.Space) || strings.Contains(said, "disk full") || strings.Contains(said, "make room") {
+			t.Errorf("diagnostics %q must begin with the code, and quote neither the cause nor the hint", said)
 		}
 	})
 }

@@ -74,7 +74,7 @@ type HeartbeatResponse struct {
 // Final is the final status that the ResourceManager receives.
 type Final struct {
 	State job.State
-	// Diagnostics has the cause in its first line.
+	// Diagnostics has the kind of the failure in its first line. Every user of the cluster can read it; see FinalOf.
 	Diagnostics string
 	TrackingURL string
 }

@@ -22,6 +22,8 @@ func newNodeCommand(e *env, role hadoop.Role, short string) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c := backend.Config{Environ: e.environ, Plugins: e.Plugins, Printed: e.printed(), Handler: slog.NewTextHandler(e.stderr, nil), OnSecret: e.hide}
 			if !isPod {
+				// YARN shows every user the end of standard error if the process dies, and the log may quote rows.
+				c.Handler = slog.NewTextHandler(e.stdout, nil)
 				return yarn.RunProcess(cmd.Context(), role, c, e.build().String())
 			}
 			exit, err := kubernetes.RunProcess(cmd.Context(), role, c, e.build().String())

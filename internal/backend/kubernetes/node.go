@@ -51,6 +51,8 @@ func RunProcess(ctx context.Context, role hadoop.Role, c backend.Config, version
 		_ = debug.SetCrashOutput(words, debug.CrashOptions{}) // standard error has the crash, too
 	}
 	say := func(text string) { _, _ = words.WriteString(text) } // the same
+	// For an empty file the kubelet would show the end of the log, which may quote rows.
+	say("\n")
 
 	p, err := newPodProcess(c, version)
 	if err != nil {

@@ -121,7 +121,8 @@ func (p *podProcess) runToEnd(ctx context.Context, own *ownJob) (outcome, error)
 	if err != nil { // another master could add nothing
 		p.Session.Log.Warn("close after the end of the run", "err", err)
 	}
-	return outcome{result.ExitCode, result.Cause, result.Hint}, nil
+	cause, hint := errcode.ForOutsiders(result) // whoever may list pods reads them
+	return outcome{result.ExitCode, cause, hint}, nil
 }
 
 // earlierResult returns the result that a predecessor has stored; nil if there is none. It refuses a run that has gone on

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -73,7 +72,7 @@ func (p *Pool) Run(ctx context.Context, loop *Loop) (*job.Result, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(p.o.Spec.Setting.Timeout.Cluster))
 	defer cancel()
-	return result, p.o.Resources.Finish(ctx, am.Final{State: result.State, Diagnostics: strings.TrimSpace(result.Cause + "\n" + result.Hint)})
+	return result, p.o.Resources.Finish(ctx, am.FinalOf(result))
 }
 
 // sendHeartbeats returns when ctx ends, or when this master is replaced.

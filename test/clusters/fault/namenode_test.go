@@ -54,7 +54,7 @@ func TestF14NameNodeRestarts(t *testing.T) {
 // logs returns the output of the run's containers so far.
 func (d *slowRun) logs(t *testing.T) string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(d.Hadoop.WorkDir(), "nm*-logs", d.app, "*", "stderr"))
+	files, err := filepath.Glob(filepath.Join(d.Hadoop.WorkDir(), "nm*-logs", d.app, "*", "std*"))
 	if err != nil {
 		t.Fatal(err)
 	}

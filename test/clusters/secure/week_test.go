@@ -111,8 +111,8 @@ func createDatabase(t *testing.T, h *cluster.SecureHadoop, hive *cluster.Hive, n
 
 // logLastApplications prints the ends of the logs of the newest masters. Oozie's launchers are among them.
 func logLastApplications(t *testing.T, h *cluster.SecureHadoop) {
-	const logs, lines = 4, 40
-	files, _ := filepath.Glob(filepath.Join(h.WorkDir(), "*-logs", "application_*", "container_*_000001", "stderr")) // the pattern is valid
+	const logs, lines = 8, 40                                                                                      // each master has two
+	files, _ := filepath.Glob(filepath.Join(h.WorkDir(), "*-logs", "application_*", "container_*_000001", "std*")) // the pattern is valid
 	for _, file := range files[max(0, len(files)-logs):] {
 		text, err := os.ReadFile(file)
 		all := strings.Split(string(text), "\n")
