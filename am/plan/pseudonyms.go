@@ -24,6 +24,8 @@ type pseudonymFacts struct {
 	version, earlier  int
 	isChosen          bool
 	isSync, takesOver bool
+	// isNewJob says that the state folder knows no pseudonyms of the job, in any table.
+	isNewJob bool
 	// isAdded says that the run continues from a position.
 	isAdded bool
 	// target names it if it has rows. keepsRows says that some may outlast the run.
@@ -63,6 +65,13 @@ func guardPseudonyms(ctx context.Context, o Options, made *Result, transforms *t
 	g := maskGuard{Options: o, made: made}
 	if f.earlier, err = g.findEarlierPseudonyms(ctx, abilities.OfWriter(writer), ofTarget); err != nil {
 		return err
+	}
+	if f.earlier == 0 && f.version == transform.FirstPseudonyms && !f.isChosen {
+		ofJob, err := o.Root.Pseudonyms(ctx, o.Spec.SeriesName())
+		if err != nil {
+			return err
+		}
+		f.isNewJob = ofJob == 0 && !o.Spec.IsCommand() // a command has got its version from its earlier runs
 	}
 	if f.earlier != f.version {
 		if err := g.checkOtherPseudonyms(ctx, f, abilities.OfWriter(writer), record); err != nil {
@@ -138,6 +147,9 @@ func (f pseudonymFacts) judge() ([]plugins.Finding, error) {
 	case isKnown:
 		return []plugins.Finding{pseudonymWarning(fmt.Sprintf("the pseudonyms change from version %d to version %d", f.earlier, f.version),
 			"masked UUIDs, hashes and tokens join only with those of the same version")}, nil
+	case f.isNewJob && f.target == "" && !f.isAdded:
+		return nil, pseudonymError("the job names no version of pseudonyms, and in the first one a masked UUID, hash or token can be matched without the key",
+			remedy.Hint("add %s. If the results must join with those of older jobs, add %s", f.setting(transform.NewestPseudonyms), keepOld))
 	case f.version == transform.FirstPseudonyms:
 		return nil, nil
 	case !f.isChosen && !f.isSync && (hasRows || f.isAdded):

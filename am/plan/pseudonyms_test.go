@@ -12,7 +12,9 @@ func TestPseudonymsNeverChangeInSilence(t *testing.T) {
 	}{
 		"a new command":                  {pseudonymFacts{version: 2}, "warns"},
 		"a new job":                      {pseudonymFacts{version: 2, isChosen: true}, ""},
-		"an old job file without state":  {pseudonymFacts{version: 1, target: "t", keepsRows: true}, ""},
+		"an old job file without state":  {pseudonymFacts{version: 1, isNewJob: true, target: "t", keepsRows: true}, ""},
+		"its new table":                  {pseudonymFacts{version: 1}, ""},
+		"a new job file":                 {pseudonymFacts{version: 1, isNewJob: true}, "refuses"},
 		"an old sync without state":      {pseudonymFacts{version: 2, earlier: 1, isSync: true, target: "t"}, "refuses"},
 		"a job file that loses its 2":    {pseudonymFacts{version: 1, earlier: 2, target: "t"}, "refuses"},
 		"a sync that chooses":            {pseudonymFacts{version: 2, earlier: 1, isChosen: true, isSync: true, target: "t"}, "warns"},
