@@ -73,7 +73,7 @@ func (r *Reader) zeroPolicy() zeroPolicy { return zeroPolicy(r.config.ZeroDate) 
 // zeroPolicyOf is the policy for the values of one column. Its description still follows zeroPolicy, so that a copy and
 // a sync create the same table, and stored positions stay valid.
 func (r *Reader) zeroPolicyOf(column string) zeroPolicy {
-	return pick.If(r.config.mayKeepDates && special.IsKept(r.Setup, column), zeroSpecial, r.zeroPolicy())
+	return pick.If(r.config.mayKeepDates && special.IsKept(r.Setup, column), zeroSpecial, r.policyForOtherSystems())
 }
 
 // BeginSplit implements sqlread.RowSource. The connection of the previous split is used again if that

@@ -78,7 +78,7 @@ func (t *Target) NewestFiles(ctx context.Context, most int, accept func(name str
 	files = slices.DeleteFunc(files, func(f fsys.Info) bool {
 		return f.Size == 0 || !accept(f.Name) || t.repeats() && t.isFromEarlierRun(f.Name)
 	})
-	slices.SortStableFunc(files, func(a, b fsys.Info) int { return b.ModTime.Compare(a.ModTime) })
+	sortNewestFirst(files)
 	for _, f := range files[:min(most, len(files))] {
 		folder, base := path.Split(t.location(path.Join(t.at.Name, f.Name)))
 		newest = append(newest, filesource.File{Folder: folder, Name: base, End: f.Size, Size: f.Size, ModTime: f.ModTime.UnixMilli()})
