@@ -23,6 +23,7 @@ import (
 //	this load of another run folder, with visible rows            Adopt; Refuse if it is not saved
 //	a newer load whose rows this one would overwrite              ReadAgain if both read one source; else Refuse
 //	rows of another table in the part that this load replaces     Refuse
+//	a later snapshot than the day whose rows this load replaces   Refuse
 //	this load of another run folder                               Abort it
 //	this plan, aborted or given up                                ReadAgain; Refuse if it was given up, or has new files
 //	this plan, revoked, and the run wants to commit               Refuse
@@ -52,7 +53,7 @@ func Decide(r Request, f Facts) Verdict {
 	d.inherit()
 	v := Verdict{Action: Proceed}
 	rules := []func() *Verdict{d.lostCommit, d.committedBefore, d.replacedRows, d.replacedCommit, d.begunElsewhere, d.newerRows,
-		d.otherSource, d.earlierTry, d.otherLoads, d.failedAppend, d.laterAppend, d.appendedDate, d.filesLoadedSince,
+		d.otherSource, d.oldSnapshot, d.earlierTry, d.otherLoads, d.failedAppend, d.laterAppend, d.appendedDate, d.filesLoadedSince,
 		d.stoppedCommit, d.unrecordedAppend, d.silentLoad}
 	switch r.Step {
 	case AtCheck:

@@ -55,6 +55,9 @@ type Request struct {
 	// again. Loads from DateBegins or earlier are not of that date, although they may have the same settings.
 	AppendsDate bool
 	DateBegins  time.Time
+	// IsLaterDay reports whether the part of a load is a later day than that of the request. It is nil unless the load replaces
+	// a day with the rows that its source has now.
+	IsLaterDay func(*Load) bool
 	// DeletesFirst says that the job deletes the rows of its earlier runs. It is set only for AtTask.
 	DeletesFirst bool
 	// CanAbortCommits says that the target can take the staged rows from a commit that has begun.
@@ -185,6 +188,8 @@ const (
 	Overwritten Reason = "overwritten"
 	// OtherSource: the part that the load replaces has the rows of another table.
 	OtherSource Reason = "other source"
+	// OldSnapshot: the day that the load replaces has rows, and Verdict.LaterDay is a later snapshot of the same source.
+	OldSnapshot Reason = "old snapshot"
 	// Interleaved: an older load has written the same rows while this one was stopped.
 	Interleaved Reason = "interleaved"
 	// Filled: the load needs an empty target, and another one has filled it.
@@ -226,6 +231,8 @@ type Verdict struct {
 	Other *Load
 	// Stopped is set for the reason InCommit.
 	Stopped *StoppedCommit
+	// LaterDay is a part. It is set for the reason OldSnapshot.
+	LaterDay string
 	// WouldDouble says for the reason OtherJob that the changed job would meet the reason Doubles next.
 	WouldDouble bool
 	// HasOwnRows says that the rows in the target come from an earlier try of this load, which wrote them by their keys.

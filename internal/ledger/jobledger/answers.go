@@ -102,6 +102,8 @@ func questionOf(r ledger.Request, v ledger.Verdict) *question.Question {
 		}
 	case ledger.DateAppended:
 		return new(question.AppendedDate.About(job.WithoutTableRuns(v.Other.Run), r.Reads, r.LogicalDate.Unix()).Counting(rows, 0))
+	case ledger.OldSnapshot: // it has no evidence, so that a lasting answer covers all days
+		return new(question.OldSnapshot.About("").Counting(rows, 0))
 	case ledger.OtherSource:
 		return new(question.ForeignRows.About(r.Part, v.Other.Run).Counting(rows, 0))
 	case ledger.PartOfFiles, ledger.PartOfRows, ledger.AllRows, ledger.PartOfRun:
@@ -157,6 +159,8 @@ func (t *Target) decideWithAnswers(ctx context.Context, h *ledger.Head, r ledger
 			r.AcceptsDeleted = true
 		case q.Kind == question.OlderLoad, q.Kind == question.AppendedDate:
 			r.AllowsOlder = true
+		case q.Kind == question.OldSnapshot:
+			r.IsLaterDay = nil
 		case q.Kind == question.ForeignRows && !r.TakesOver:
 			r.TakesOver = true
 		default:

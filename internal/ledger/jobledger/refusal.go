@@ -116,6 +116,11 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 		return fault.Fatal(plugins.ReasonForeignRows,
 			remedy.Hint("%s; give each source its own target. If this one replaces the other, run it once with %s", remedy.NothingChanged, remedy.TakeOver),
 			"the partition has the rows of another source, %s: run %s has loaded them %s", v.Other.Source.Name, other, at(v.Other.Changed))
+	case ledger.OldSnapshot:
+		return fault.Fatal(plugins.ReasonExists,
+			remedy.Hint("%s, and that day needs no run. To give it the rows that the source has now, %s with %s", remedy.NothingChanged, remedy.Repeat, remedy.AllowOlder),
+			"%s is an old snapshot, because the later day %s has read the same source: run %s has loaded it %s, and the source has only today's rows",
+			r.Part, v.LaterDay, other, at(v.Other.Changed))
 	case ledger.Interleaved:
 		return fault.Fatal(job.ReasonCheckpoint, readAgainHint(r), "run %s may have overwritten rows of this run with older values", other)
 	case ledger.Filled:

@@ -74,6 +74,7 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 	}
 	t.addScopes(&r, info)
 	t.addDate(&r)
+	t.addDays(ctx, &r, source)
 	return r, nil
 }
 
