@@ -17,6 +17,7 @@ const (
 	ForeignRows      Kind = "foreign-rows"
 	OlderLoad        Kind = "older-load"
 	OldDay           Kind = "old-day"
+	OldSnapshot      Kind = "old-snapshot"
 	Gap              Kind = "gap"
 	RenamedColumn    Kind = "renamed-column"
 	MixedSchemas     Kind = "mixed-schemas"
@@ -99,6 +100,9 @@ var runKinds = map[Kind]guard{
 	OldDay: {NextLoadOfPart, []answer{{name: "replace", effect: func(q Question) string {
 		return "the next sync of that day replaces " + q.rows() + " of the day with those that the source has then"
 	}}}},
+	OldSnapshot: {NextLoadOfPart, []answer{{name: "replace", effect: func(q Question) string {
+		return "the next run of that day replaces " + q.rows() + " of the day with those that the source has then"
+	}}, {name: "always", lasts: true, effect: says("the source has only the rows of the day that a run names, so all later runs may replace any day")}}},
 	Gap: {NextLoadOfPart, []answer{{name: "compare", effect: says("the next sync compares all rows of the table, and then follows the log again")}}},
 	RenamedColumn: {NextLoad, []answer{{name: "new-column", effect: func(q Question) string {
 		return "the next run adds " + q.Subject + " to the target, and all old rows have NULL there"
