@@ -45,7 +45,7 @@ func dirtyFixture() (*enginetest.Fixture, *job.Spec) {
 	}
 	spec := fixture.Spec(1)
 	spec.Setting.UnitBytes, spec.Setting.Zone = 3*16, "UTC"
-	spec.Setting.ErrorLimit.Record = -1
+	spec.Setting.ErrorLimit.Record, spec.Setting.ErrorLimit.Percentage = -1, 100
 	spec.Setting.Dirty = job.Dirty{DirtyTable: job.DirtyTable{Table: "ops.dirty", Location: "/table", Deadline: jsonconfig.Duration(time.Minute)}, Path: "/old"}
 	return fixture, spec
 }

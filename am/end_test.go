@@ -102,7 +102,7 @@ func TestAdjustedValuesAreCountedOnce(t *testing.T) {
 				fixture, _, spec := slowFixture()
 				fixture.Adjusted = func(id int64) bool { return id%10 == 0 }
 				fixture.Refused = func(id int64) bool { return id%100 == 0 }
-				spec.Setting.ErrorLimit.Record = -1
+				spec.Setting.ErrorLimit.Record, spec.Setting.ErrorLimit.Percentage = -1, 100
 				y := newYard(t, fixture, spec)
 				y.keep = keep
 				first := y.start(bigFixture(), nil)

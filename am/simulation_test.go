@@ -138,7 +138,7 @@ func newSimulation(t *testing.T, seed uint64) *simulation {
 	spec.Setting.YARN.Slots = 1 + r.IntN(2)
 	spec.Setting.UnitBytes = 16 * int64(1+r.IntN(150))
 	spec.Setting.MaxAttempts = 50 // what is tried here is not how soon it gives up
-	spec.Setting.ErrorLimit.Record = -1
+	spec.Setting.ErrorLimit.Record, spec.Setting.ErrorLimit.Percentage = -1, 100
 	s.yard = newYard(t, s.fixture, spec)
 	s.yard.keep = r.IntN(4) > 0
 	s.yard.lease = time.Duration(5+r.IntN(30)) * time.Second

@@ -39,7 +39,6 @@ type detachedRequest struct {
 	// Spec is the job as it was loaded, so a later change of its file has no effect. It is nil for a resume.
 	Spec        *job.Spec
 	Diagnostics []wholeDiagnostic
-	MayBeCut    bool
 	ClockDates  []string
 	Start       StartOptions
 
@@ -190,7 +189,7 @@ func (r *detachedRequest) begin(ctx context.Context, more []plugins.Plugin) (*Ru
 	}
 	if r.Spec != nil {
 		j := publicJob(&jobload.Job{Name: r.Spec.Name, Diagnostics: convertDiagnostics[Diagnostic](r.Diagnostics), Spec: r.Spec,
-			Secrets: r.Secrets, Table: r.Table, MayBeCut: r.MayBeCut, ClockDates: r.ClockDates})
+			Secrets: r.Secrets, Table: r.Table, ClockDates: r.ClockDates})
 		run, err := c.Start(ctx, j, r.Start)
 		if o := r.Start; errors.Is(err, local.ErrActive) && !o.NoAttach && !o.AcceptChanged && o.Again == "" { // so the job is the same
 			return &Run{ID: job.ID(o.RunID)}, nil // without a Backend, nobody waits for it here

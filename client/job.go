@@ -45,9 +45,6 @@ type LoadOptions struct {
 	OnGap                     string
 	// ReplaceOldDay lets a sync replace the snapshot of a day although it has written a later one.
 	ReplaceOldDay bool
-	// MayBeCut says that the source has the output of another program, which may have failed halfway. A start is then
-	// refused if it would leave a large target with less than half of its rows, as a sync is.
-	MayBeCut bool
 	// Secrets are values for ${env:NAME} in the job's secrets, such as passwords that the user has typed. They
 	// override the environment.
 	Secrets map[string]string

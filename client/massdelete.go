@@ -6,7 +6,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/targets"
 )
 
-// MassDeleteGuard says whether a sync may delete most rows of one table.
+// MassDeleteGuard says whether a run may delete most rows of one table.
 type MassDeleteGuard struct {
 	// Table is set for a job with many tables. Target names the table, the index or the folder that the job writes.
 	Table  string `json:"table,omitempty"`
@@ -15,17 +15,17 @@ type MassDeleteGuard struct {
 	IsAllowed bool `json:"allowed"`
 	// IsAllowedByJob says that the job has sync.allowMassDelete for the table, which needs no permission.
 	IsAllowedByJob bool `json:"allowed_by_job"`
-	// IsSynced is false until the target has the record of a sync. Only such a target can keep a permission.
+	// IsSynced is false until the target has the record of a sync.
 	IsSynced bool `json:"synced"`
 }
 
-// MassDeleteGuards describes the synced tables that a job has selected; see [Job.WithTable]. It changes nothing.
+// MassDeleteGuards describes the selected tables from which a job removes rows; see [Job.WithTable]. It changes nothing.
 func (c *Client) MassDeleteGuards(ctx context.Context, j *Job) ([]MassDeleteGuard, error) {
 	result, err := targets.MassDeleteGuards(ctx, c.env, j.internal())
 	return convertAll(result, publicMassDeleteGuard), exported(err)
 }
 
-// AllowMassDeletes lets each later sync delete any number of rows in the selected tables, also one that is running. The
+// AllowMassDeletes lets each later run delete any number of rows in the selected tables, also one that is running. The
 // target keeps that permission. With isAllowed false, it takes the permission back.
 func (c *Client) AllowMassDeletes(ctx context.Context, j *Job, isAllowed bool) ([]MassDeleteGuard, error) {
 	result, err := targets.AllowMassDeletes(ctx, c.env, j.internal(), isAllowed)

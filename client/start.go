@@ -97,7 +97,7 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (*Run, error
 		return nil, exported(err)
 	}
 	return detach(ctx, c.env, detachedRequest{Spec: loaded.Spec, Diagnostics: convertDiagnostics[wholeDiagnostic](j.Diagnostics),
-		Secrets: loaded.Secrets, Table: loaded.Table, MayBeCut: loaded.MayBeCut, ClockDates: loaded.ClockDates, Start: o,
+		Secrets: loaded.Secrets, Table: loaded.Table, ClockDates: loaded.ClockDates, Start: o,
 		Find: runhandle.OptionsAt(start.PlaceOf(c.env, loaded, options))})
 }
 

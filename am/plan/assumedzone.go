@@ -19,7 +19,7 @@ const (
 // noteAssumedZone says that times without a zone become instants of UTC, which is the default. Only their application
 // knows the true zone. A target that has no type for such times gets no note.
 func noteAssumedZone(spec *job.Spec, registry *plugins.Registry, plan *job.Plan) []plugins.Finding {
-	if spec.Setting.Zone != "UTC" || spec.Dialect != plugins.DialectNative || spec.FrontEnd() == remedy.Sqoop {
+	if spec.Setting.Zone != "UTC" || spec.IsOfOtherTool() {
 		return nil
 	}
 	for i, c := range plan.Target {

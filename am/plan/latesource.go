@@ -23,8 +23,7 @@ import (
 // needsPartition reports whether a run must be refused if its partition does not exist, because it would empty its target.
 // The jobs of FlinkX, DataX and Sqoop keep the result of their tool.
 func needsPartition(o Options, writer *abilities.Writer) (bool, error) {
-	isOfTool := o.Spec.Dialect == plugins.DialectFlinkX || o.Spec.Dialect == plugins.DialectDataX || o.Spec.FrontEnd() == remedy.Sqoop
-	if isOfTool || o.Spec.Setting.Decisions.AllowMassDelete {
+	if o.Spec.IsOfOtherTool() || o.Spec.Setting.Decisions.AllowMassDelete {
 		return false, nil
 	}
 	info := plugins.TargetInfoOf(writer)
@@ -65,8 +64,8 @@ func noteMissingPartition(ctx context.Context, o Options, plan *job.Plan, reader
 	return nil
 }
 
-// errHasRow ends the reading of HasRows.
-var errHasRow = errors.New("the source has a row")
+// errEnoughRows ends the reading of CountRows.
+var errEnoughRows = errors.New("enough rows are counted")
 
 // firstRowReader asks a database for one row of each split. The server would otherwise send rows until the reader is closed.
 type firstRowReader struct {
@@ -83,31 +82,32 @@ func (r firstRowReader) Open(ctx context.Context, split plugins.Split, from plug
 	return err
 }
 
-// HasRows reads the splits of a plan up to the first row that the job keeps. A dirty row counts too.
-func HasRows(ctx context.Context, reader plugins.Reader, plan *job.Plan, splits iter.Seq[plugins.Split]) (bool, error) {
+// CountRows reads the splits of a plan, and counts the rows that the job keeps, also dirty ones. It may stop at most.
+func CountRows(ctx context.Context, reader plugins.Reader, plan *job.Plan, splits iter.Seq[plugins.Split], most int64) (rows int64, _ error) {
 	sketch := &Sketch{Plan: plan}
 	_, isWrapped := reader.(interface{ Unwrap() plugins.Reader }) // a wrapper, such as a transform, may drop the first row
-	if can := abilities.OfReader(reader); can.SQL != nil && can.PageReader != nil && !isWrapped {
+	if can := abilities.OfReader(reader); most == 1 && can.SQL != nil && can.PageReader != nil && !isWrapped {
 		reader = firstRowReader{reader, can.PageReader}
 	}
 	for split := range splits {
 		err := sketch.ReadSplits(ctx, reader, []plugins.Split{split}, func(b *plugins.Batch) error {
-			if b.Rows+len(b.Refused) > 0 {
-				return errHasRow
+			rows += int64(b.Rows + len(b.Refused))
+			if rows >= most {
+				return errEnoughRows
 			}
 			return nil
 		})
-		if errors.Is(err, errHasRow) {
-			return true, nil
+		if errors.Is(err, errEnoughRows) {
+			break
 		}
 		if err != nil {
-			return false, err
+			return 0, err
 		}
 	}
-	return false, nil
+	return rows, nil
 }
 
-// SourceHasRows is HasRows for a table without a plan. It reads from o.Start on, which may be nil.
+// SourceHasRows looks for one row of a table without a plan. It reads from o.Start on, which may be nil.
 func SourceHasRows(ctx context.Context, o Options) (_ bool, err error) {
 	sketch, err := MakeSketch(ctx, o)
 	if errors.Is(err, plugins.ErrNoRows) {
@@ -146,7 +146,8 @@ func SourceHasRows(ctx context.Context, o Options) (_ bool, err error) {
 			return false, err
 		}
 	}
-	return HasRows(ctx, reader, sketch.Plan, slices.Values(splits))
+	rows, err := CountRows(ctx, reader, sketch.Plan, slices.Values(splits), 1)
+	return rows > 0, err
 }
 
 // NoRowsError is the end of a run that has no rows, and must not succeed without any. cause says what has no rows.

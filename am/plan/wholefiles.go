@@ -25,7 +25,7 @@ var _ job.FileStagingWriter = (*sqltarget.Writer)(nil)
 // planFileStaging sets Plan.FileStaging for an inbox, and for a copy of files into a target that must be empty. It follows Map.
 func planFileStaging(ctx context.Context, o Options, made *Result, writer *abilities.Writer) (err error) {
 	plan, spec := made.Plan, o.Spec
-	isOwnJob := spec.Dialect == plugins.DialectNative && spec.FrontEnd() != remedy.Sqoop
+	isOwnJob := !spec.IsOfOtherTool()
 	isFirstCopy := plan.NeedsEmptyTarget(spec) && o.Start == nil && !spec.ReadsPipe()
 	if writer.FileStager == nil || !isOwnJob || !plugins.DeliveryOf(writer).IsDirect() || plan.NewFiles == nil && !isFirstCopy {
 		return nil

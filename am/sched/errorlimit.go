@@ -21,6 +21,7 @@ func (m *Machine) checkLimit() {
 	sum := m.accepted
 	sum.Add(m.live)
 	sum.RowsRead += m.unreadRows
+	sum.RowsWritten += m.unreadRows
 	if kind := exceeded(m.config.Limit, sum, m.allDone()); kind != "" {
 		// finish adds the reasons, because attempts still report some while they drain.
 		why := Failure{Reason: job.ReasonErrorLimit, Cause: m.describeExcess(kind, sum), Facts: job.Facts{Limit: kind}}
@@ -31,9 +32,13 @@ func (m *Machine) checkLimit() {
 // exceeded returns the exceeded limit, or "".
 //
 // The percentage is checked from minSample rows on and at the end. Percentage 0 is exceeded by
-// the first dirty row. DataX jobs check the percentage only at the end.
+// the first dirty row. DataX jobs check the percentage only at the end. A job without any limit
+// tolerates dirty rows, but it does not succeed if it has lost all its rows.
 func exceeded(limit job.ErrorLimit, c plugins.Counters, end bool) job.LimitKind {
 	if limit.Record >= 0 && c.RowsDirty > limit.Record {
+		return job.LimitRecord
+	}
+	if end && !limit.IsStated() && c.RowsDirty > 0 && c.RowsWritten == 0 {
 		return job.LimitRecord
 	}
 	if limit.Percentage < 0 || c.RowsDirty == 0 {
@@ -58,6 +63,9 @@ func (m *Machine) describeExcess(kind job.LimitKind, c plugins.Counters) string 
 	name, unit := "errorLimit."+string(kind), ""
 	if m.config.HasNoJobFile {
 		name, unit = "the error limit of", " %"
+	}
+	if !m.config.Limit.IsStated() {
+		return phrase.Plural(int(c.RowsDirty), "dirty row") + " and no other, and the job has no errorLimit that allows that"
 	}
 	if kind == job.LimitRecord {
 		return fmt.Sprintf("%s, more than %s %d", phrase.Plural(int(c.RowsDirty), "dirty row"), name, m.config.Limit.Record)

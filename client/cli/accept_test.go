@@ -113,14 +113,14 @@ func TestAcceptedMassDeleteHoldsOnce(t *testing.T) {
 			n.accept("delete").want(t, 2, "it has no question")
 
 			n.exec(n.source, "DELETE FROM t WHERE id > 800; ALTER TABLE t ADD COLUMN b text")
-			n.refused(1, sync...)
-			n.accept().want(t, 0, "delete: the next sync deletes or leaves out 1200 of the 2000 rows")
+			n.refused(2, sync...)
+			n.accept().want(t, 0, "delete: the next run deletes or leaves out 1200 of the 2000 rows")
 			n.accept("yes").want(t, 2, "answer delete")
-			n.refused(1, sync...)
+			n.refused(2, sync...)
 			n.accept("delete").want(t, 0, "accepted")
 
 			n.exec(n.source, "DELETE FROM t WHERE id > 100")
-			n.refused(1, sync...) // the person has not seen this danger
+			n.refused(2, sync...) // the person has not seen this danger
 			n.hasRows(target(n), 2000)
 			n.accept("delete").want(t, 0, "1900 of the 2000 rows")
 			n.run(sync...).want(t, 0)
@@ -129,14 +129,14 @@ func TestAcceptedMassDeleteHoldsOnce(t *testing.T) {
 			n.exec(n.source, "DELETE FROM t; "+twoThousandRows)
 			n.run(sync...).want(t, 0)
 			n.exec(n.source, "DELETE FROM t WHERE id > 100")
-			n.refused(1, sync...)
+			n.refused(2, sync...)
 
 			// An answer that the next sync has not needed does not wait for a later accident.
 			n.accept("delete").want(t, 0)
 			n.exec(n.source, "DELETE FROM t; "+twoThousandRows+"; INSERT INTO t (id) VALUES (2001)")
 			n.run(sync...).want(t, 0)
 			n.exec(n.source, "DELETE FROM t WHERE id > 100")
-			n.refused(1, sync...)
+			n.refused(2, sync...)
 		})
 	}
 }

@@ -81,7 +81,7 @@ and WEFT_TARGET_PASSWORD. After a failure, weft resume RUN continues the copy.`,
 	f.ofJob.Lookup("data-only").Hidden = true // it is accepted only so that the error can name weft sync
 	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if a history would lack changes: fail (default), restart or skip")
 	cmd.Flags().AddFlagSet(f.ofJob)
-	cmd.Flags().BoolVar(&f.allowsMassDelete, "allow-mass-delete", false, "let a replacement empty half of the partitions, a missing partition empty the target, or a pipe replace 1,000 rows or more with less than half as many")
+	cmd.Flags().BoolVar(&f.allowsMassDelete, "allow-mass-delete", false, massDeleteUsage)
 	cmd.Flags().BoolVar(&f.takesOver, "take-over", false, "let --replace --partition KEY=VALUE replace the rows that another table has loaded there")
 	return cmd
 }
@@ -294,8 +294,7 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 		return err
 	}
 	load.Text, load.Argument = built.Text, f.argument()
-	load.MayBeCut = isPipe(f.Source) && !f.allowsMassDelete
-	load.AllowMassDelete = f.allowsMassDelete && (!isPipe(f.Source) || len(f.Partition) > 0)
+	load.AllowMassDelete = f.allowsMassDelete
 	load.TakeOver = f.takesOver
 	if f.save != "" {
 		if err := saveJob(f.save, built.Text); err != nil {

@@ -37,8 +37,10 @@ func TestHintsOfGuardsWorkInEachCommand(t *testing.T) {
 }
 
 func TestDecisionWithoutEffectIsRefused(t *testing.T) {
+	appending := jobFile(t, `{"weft": 1, "job": {"content": [{"reader": `+side("sqlite", `"url": "sqlite:in.db", "table": "a"`)+
+		`, "writer": `+side("sqlite", `"url": "sqlite:out.db", "table": "a"`)+`}]}}`)
 	for _, flag := range []string{"--allow-mass-delete", "--take-over", "--on-gap=restart"} {
 		name, _, _ := strings.Cut(flag, "=")
-		weft(t, nil, "run", "quickstart", flag).want(t, 2, name)
+		weft(t, nil, "run", appending, flag).want(t, 2, name)
 	}
 }

@@ -31,19 +31,13 @@ func (p *pipeUser) file(name, text string) string {
 }
 
 func TestFailOnEmptyKeepsTheTargetUntilTheSourceHasRows(t *testing.T) {
-	for name, target := range map[string]func(p *pipeUser) []string{
-		"staging": func(p *pipeUser) []string { return []string{p.db + "/t", "--replace"} },
-		"preSql":  func(p *pipeUser) []string { return []string{p.db + "/t", "--append", "--writer=preSql=DELETE FROM t"} },
-		"folder":  func(p *pipeUser) []string { return []string{p.home + "/t.parquet", "--replace"} },
-		"iceberg": func(p *pipeUser) []string {
-			return []string{"iceberg://db/t?warehouse=file://" + p.home + "/lake", "--replace"}
-		},
-	} {
+	for name, target := range replacements {
 		t.Run(name, func(t *testing.T) {
 			p := newPipeUser(t)
 			to, source := target(p), p.db+"/source"
 			p.copy(p.file("rows.csv", numberedRows(3)), source).want(t, 0)
-			p.copy(source, to[0]).want(t, 0)
+			p.copy(source, p.db+"/t").want(t, 0)
+			p.copy(append([]string{source}, to...)...).want(t, 0)
 			night := slices.Concat([]string{source}, to, []string{"--where", "id > 3", "--run-id=night", "--fail-on-empty"})
 			for range 2 {
 				p.copy(night...).retries(t, 9, "may_help")
@@ -57,12 +51,13 @@ func TestFailOnEmptyKeepsTheTargetUntilTheSourceHasRows(t *testing.T) {
 	}
 }
 
-func TestStartWithoutFailOnEmptyEmptiesTheTarget(t *testing.T) {
+func TestStartWithoutFailOnEmptyMayEmptyTheTarget(t *testing.T) {
 	p := newPipeUser(t)
 	p.copy(p.db+"/a", p.db+"/t").want(t, 0)
 	night := []string{p.db + "/a", p.db + "/t", "--replace", "--where", "1 = 0", "--run-id=night"}
 	p.copy(append(night, "--fail-on-empty")...).want(t, 9)
-	p.copy(night...).want(t, 0)
+	p.copy(night...).want(t, 2, "mass-delete")
+	p.copy(append(night, "--allow-mass-delete")...).want(t, 0)
 	p.hasRows(p.db+"/t", 0)
 }
 
@@ -77,7 +72,7 @@ func TestFailOnEmptyCommitsNothingIfAllRowsAreDirty(t *testing.T) {
 	p.hasRows(p.db+"/t", 2)
 }
 
-func TestFailOnEmptyKeepsManyTablesOnlyIfAllAreEmpty(t *testing.T) {
+func TestFailOnEmptyStopsManyTablesOnlyIfAllAreEmpty(t *testing.T) {
 	s := newManyTables(t)
 	s.writer = `, "preSql": ["DELETE FROM @table"]`
 	s.weft("run JOB").want(t, 0)
@@ -86,8 +81,8 @@ func TestFailOnEmptyKeepsManyTablesOnlyIfAllAreEmpty(t *testing.T) {
 	s.weft(night).retries(t, 9, "may_help")
 	s.has("a:123", "b:123", "c:123")
 	s.exec("source", "INSERT INTO c VALUES (7, 'c')")
-	s.weft(night).want(t, 0)
-	s.has("a:", "b:", "c:7")
+	s.weft(night).want(t, 1, "mass-delete")
+	s.has("a:123", "b:123", "c:7")
 }
 
 func TestMissingPartitionDoesNotEmptyTheTarget(t *testing.T) {

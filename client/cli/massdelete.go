@@ -17,15 +17,17 @@ import (
 var targetFlags = []string{"table", "exclude", "schema", "as", "merge", "partition", "format", "single-file", "key", "query",
 	"reader", "writer", "setting", "name"}
 
+const massDeleteUsage = "let this run empty a table, or remove more than half of its partitions or of its 1,000 or more rows"
+
 func newMassDeleteCommand(e *env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "mass-delete",
-		Short: "Let syncs delete most rows of some tables, for good",
-		Long: `A sync refuses to delete more than half of a table with 1,000 rows or more. Some tables
-lose most rows all the time, such as one of sessions or a queue. Allow that once for such a
-table. The target keeps the permission, and a running follower sees it without a restart.
+		Short: "Let runs delete most rows of some tables, for good",
+		Long: `weft refuses to empty a table, or to delete more than half of one with 1,000 rows or more.
+Some tables lose most rows all the time, such as one of sessions or a queue. Allow that once
+for such a table. The target keeps the permission, and a running follower sees it at once.
 
-Name the SOURCE and TARGET of weft sync, or a job file. Repeat those flags of the sync that
+Name the SOURCE and TARGET of weft sync or weft copy, or a job file. Repeat those flags that
 name its targets, such as --as. A job file takes only -p and --table.`,
 		Example: `  weft mass-delete allow shop dwh --table sessions
   weft mass-delete show shop.json
@@ -145,8 +147,6 @@ func guardsText(guards []client.MassDeleteGuard) string {
 			state = "allowed"
 		case g.IsAllowedByJob:
 			state = "allowed by sync.allowMassDelete in the job"
-		case !g.IsSynced:
-			state = "refused; not synced yet"
 		}
 		return []string{g.Table, g.Target, state}
 	}, "")

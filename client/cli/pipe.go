@@ -171,7 +171,7 @@ func (e *env) endPipes(ctx context.Context, r *job.Result) error {
 		for i, t := range r.Tables {
 			r.Tables[i].Hint, r.Tables[i].Advice = withoutResume(t.Remedies()).Fields()
 		}
-	case len(p.folders) > 0 && r.State != job.StateSucceeded:
+	case len(p.folders) > 0 && r.State != job.StateSucceeded && r.Reason != plugins.ReasonMassDelete: // a broken pipe is worth nothing
 		e.warn(job.Warning{Subject: "source", Message: "the rows of the pipe stay in " + p.folders[0] + ", so that the run can continue", Hint: "remove that folder afterwards"})
 		p.folders = nil
 	}

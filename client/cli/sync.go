@@ -65,7 +65,7 @@ targets take --by.`,
 }
 
 func addSyncGuardFlags(flags *pflag.FlagSet, allowMassDelete, takeOver, replaceOldDay *bool) {
-	flags.BoolVar(allowMassDelete, "allow-mass-delete", false, "let a sync delete more than half of a table with 1,000 rows or more, or a missing partition empty the target")
+	flags.BoolVar(allowMassDelete, "allow-mass-delete", false, massDeleteUsage)
 	flags.BoolVar(takeOver, "take-over", false, "let a sync change rows that weft has not written, or a run replace the partition that another table has loaded")
 	flags.BoolVar(replaceOldDay, "replace-old-day", false, "let a sync replace the snapshot of a day although it has written a later one")
 }

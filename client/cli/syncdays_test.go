@@ -80,7 +80,7 @@ func TestSnapshotsInDatedFiles(t *testing.T) {
 
 		n.change("DELETE FROM t WHERE id > 10")
 		for _, refused := range []int{4, 5} {
-			sync(refused).want(t, 1, "E3030", "would get only 10 rows", "has 1800")
+			sync(refused).want(t, 2, "E3030", "would get only 10 rows", "has 1800")
 			n.wantRows(day(refused), 0)
 		}
 		sync(5, "--allow-mass-delete").want(t, 0)
@@ -132,7 +132,7 @@ func TestResumedRunLeavesAnOldDay(t *testing.T) {
 	n := newNights(t)
 	n.sync("/t", "2026-03-01.csv").want(t, 0)
 	n.change("DELETE FROM t WHERE id > 10")
-	n.sync("/t", "2026-03-01.csv", "--run-id=late").want(t, 1, "E3030")
+	n.sync("/t", "2026-03-01.csv", "--run-id=late").want(t, 2, "E3030")
 	n.sync("/t", "2026-03-02.csv", "--allow-mass-delete").want(t, 0)
 	weftAt(t, n.dir, nil, "resume", "late", "--allow-mass-delete").want(t, 1, "has become an old day", "--from-scratch")
 	weftAt(t, n.dir, nil, "resume", "late", "--from-scratch").want(t, 0, "stays as it is")
@@ -163,7 +163,7 @@ func TestKeepDaysRemovesTheOldestSnapshots(t *testing.T) {
 
 		// A refused day removes nothing, and a back-fill no later day.
 		n.change("DELETE FROM t WHERE id > 10")
-		sync(21, "--keep-days=1").want(t, 1, "E3030")
+		sync(21, "--keep-days=1").want(t, 2, "E3030")
 		sync(3, "--keep-days=3", "--allow-mass-delete").want(t, 0, "older than the days that the job keeps")
 		n.wantRows(day(3), 0)
 		sync(3, "--keep-days=1", "--allow-mass-delete", "--replace-old-day").want(t, 0)

@@ -129,28 +129,39 @@ func TestMistakeOfALocalRunIsPrintedOnce(t *testing.T) {
 	}
 }
 
-func TestEmptyRunThatRemovesSaysSo(t *testing.T) {
-	const removed = "the run has read 0 rows, and "
-	none, all := sqliteSide(`"table": "a", "where": "id < 0"`), sqliteSide(`"table": "a"`)
-	for name, writer := range map[string]string{
-		"writeMode": side("hdfs", `"path": "file://${dir}/out", "writeMode": "overwrite"`),
-		"preSql":    sqliteSide(`"table": "c", "preSql": ["DELETE FROM c WHERE day = 5"]`),
-	} {
-		t.Run(name, func(t *testing.T) {
-			l := newLocalJobs(t)
-			l.exec("CREATE TABLE c (id INTEGER PRIMARY KEY, day INT); INSERT INTO c VALUES (0, 4)")
-			for i, step := range []struct {
-				reader string
-				warns  bool
-			}{{none, false}, {all, false}, {all, false}, {none, true}, {none, false}} {
-				r := l.run(step.reader, writer)
-				r.want(t, errcode.ExitOK)
-				if strings.Contains(r.stderr, removed) != step.warns || step.warns && !strings.Contains(r.stderr, removed+name+" has removed") {
-					t.Errorf("run %d: want a warning: %v\n%s", i, step.warns, r.stderr)
-				}
-			}
-		})
+// A job of another tool has no guard against mass deletes.
+func TestEmptyRunOfDataXThatRemovesSaysSo(t *testing.T) {
+	const removed = "the run has written 0 rows, and the setting preSql has removed"
+	l := newLocalJobs(t)
+	l.exec("CREATE TABLE c (id INTEGER PRIMARY KEY, day INT); INSERT INTO c VALUES (0, 4)")
+	for i, step := range []struct {
+		where string
+		warns bool
+	}{{"id < 0", false}, {"id > 0", false}, {"id > 0", false}, {"id < 0", true}, {"id < 0", false}} {
+		r := l.runDataX(`"where": "`+step.where+`"`, `"preSql": ["DELETE FROM c WHERE day = 5"]`, "").want(t, errcode.ExitOK)
+		if strings.Contains(r.stderr, removed) != step.warns {
+			t.Errorf("run %d: want a warning: %v\n%s", i, step.warns, r.stderr)
+		}
 	}
+}
+
+func TestRunWhoseRowsAreAllDirtyNeedsAStatedLimit(t *testing.T) {
+	l := newLocalJobs(t)
+	l.exec("CREATE TABLE c (id INTEGER CHECK (id > 1), day INT)")
+	const first, writer = `"where": "id = 1"`, `"batchSize": 10`
+	l.runDataX(first, writer, "").want(t, errcode.ExitErrorLimit, "1 dirty row and no other")
+	l.runDataX(first, writer, `, "errorLimit": {"record": 1}`).want(t, errcode.ExitOK)
+	l.runDataX(`"where": "id > 0"`, writer, "").want(t, errcode.ExitOK)
+}
+
+// runDataX copies the table a into c. The arguments are further members of the reader, the writer and the setting.
+func (l localJobs) runDataX(reader, writer, setting string) ran {
+	l.t.Helper()
+	const common = `"column": ["id", "day"], "connection": [{"jdbcUrl": `
+	file := jobFile(l.t, `{"job": {"setting": {"speed": {"channel": 1}`+setting+`}, "content": [{
+		"reader": `+side("sqlitereader", common+`["jdbc:sqlite:${dir}/db"], "table": ["a"]}], `+reader)+`,
+		"writer": `+side("sqlitewriter", common+`"jdbc:sqlite:${dir}/db", "table": ["c"]}], `+writer)+`}]}}`)
+	return weft(l.t, nil, "run", file, "--dialect=datax", "--state-dir", filepath.Join(l.dir, "state"), "-p", "dir="+l.dir)
 }
 
 func TestLogIsPrintedAsCheckPrints(t *testing.T) {

@@ -198,7 +198,15 @@ func (t *table) mayBeMassDelete() bool {
 
 // check precedes the commit of a table's changes.
 func (f *Follower) check(ctx context.Context, t *table) error {
-	if t.mayBeMassDelete() {
+	hasRows, isChanged := f.open.hasRows[t]
+	if isChanged && !hasRows {
+		rows, err := t.target.CountRows(ctx, 1)
+		if err != nil {
+			return err
+		}
+		hasRows = rows > 0
+	}
+	if t.mayBeMassDelete() || isChanged && !hasRows && tablesync.MayEmpty(t.spec, t.settings, t.guarded) {
 		rows, err := t.target.CountRows(ctx, 2*t.guarded.Deleted+t.guarded.Inserted)
 		if err != nil {
 			return err
@@ -209,14 +217,6 @@ func (f *Follower) check(ctx context.Context, t *table) error {
 				return err
 			}
 		}
-	}
-	hasRows, isChanged := f.open.hasRows[t]
-	if isChanged && !hasRows {
-		rows, err := t.target.CountRows(ctx, 1)
-		if err != nil {
-			return err
-		}
-		hasRows = rows > 0
 	}
 	if !isChanged || t.isEmpty != nil && *t.isEmpty != hasRows {
 		return nil

@@ -33,7 +33,7 @@ type Answer struct {
 }
 
 func (a Answer) isFor(series, part string) bool {
-	return a.Series == series && (a.Part == part || a.Reach() != question.NextLoadOfPart)
+	return a.AllowsMassDeletes() || a.Series == series && (a.Part == part || a.Reach() != question.NextLoadOfPart)
 }
 
 // Holds reports whether an answer still lets a run pass. The person has not seen what a later load has brought, so
@@ -88,6 +88,21 @@ func (h *Head) PutAnswer(newest Answer) {
 func (h *Head) EndAnswers(series, part string, now time.Time) {
 	for i, a := range h.Answers {
 		if a.isFor(series, part) && a.Reach() != question.AllLoads && h.Holds(a, now) {
+			h.Answers[i].HasEnded = true
+			h.Number++
+		}
+	}
+}
+
+// AllowsMassDeletes reports whether a person has lifted the guard against mass deletes for good.
+func (h *Head) AllowsMassDeletes() bool {
+	return slices.ContainsFunc(h.Answers, func(a Answer) bool { return a.AllowsMassDeletes() && !a.HasEnded })
+}
+
+// RevokeMassDeletes ends that permission.
+func (h *Head) RevokeMassDeletes() {
+	for i, a := range h.Answers {
+		if a.AllowsMassDeletes() && !a.HasEnded {
 			h.Answers[i].HasEnded = true
 			h.Number++
 		}

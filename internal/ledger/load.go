@@ -62,6 +62,8 @@ type Load struct {
 	// Reads is a digest of the reader's settings. Series is the same without the dates in them.
 	Reads  string `json:"reads"`
 	Series string `json:"series"`
+	// Filter is a digest of the conditions, the query and the limit, without their dates. It is empty if the job has none.
+	Filter string `json:"filter,omitempty"`
 	// Dates has the dates in those settings. DatedSource is a digest of the job's name and of what it reads for these dates,
 	// without options such as an encoding. Both are empty if there is no date, and in entries of weft 0.7.0.
 	Dates       string `json:"dates,omitempty"`

@@ -47,7 +47,7 @@ func (r *Run) PlanCommit(ctx context.Context, units iter.Seq[plugins.Manifest], 
 			return nil, err
 		}
 	}
-	if err := r.checkDeletes(ctx, *ops[at].Changes, countersOf(units)); err != nil {
+	if err := r.checkDeletes(ctx, *ops[at].Changes); err != nil {
 		return nil, err
 	}
 	removal, err := r.planRemoval(ctx, countersOf(units))

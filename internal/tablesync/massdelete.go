@@ -5,11 +5,17 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
+
+// This file has the guard against mass deletes, for each run that removes rows. A late, half-loaded or wrongly filtered source
+// must not cost the target its rows. So a run asks before it empties a table of any size, and before it deletes more than half
+// of one with rowsync.GuardedRows. A smaller table may well lose most of its rows in one day.
 
 var massDeleteAdvice = remedy.Hint("Check the source and the filter. If they are right, run it once with %s", remedy.AllowMassDelete)
 
@@ -25,19 +31,13 @@ func (r *Run) adviseOnMassDelete(ctx context.Context) (plugins.Advice, error) {
 		massDeleteAdvice, allowCommand(r.o.Spec)), nil
 }
 
-// massDeleteError refuses to delete most rows of a large target, because its source may be empty or filtered by mistake.
-type massDeleteError struct {
-	target        string
-	deleted, rows int64
-	// isFileEmpty says that the source is a file without rows.
-	isFileEmpty bool
-}
+// massDeleteError is the cause of each refusal of this guard.
+type massDeleteError string
 
-func (e massDeleteError) Error() string {
-	if e.isFileEmpty {
-		return fmt.Sprintf("the files of the source have no rows, so the sync would delete %d of the %d rows of %s", e.deleted, e.rows, e.target)
-	}
-	return fmt.Sprintf("the sync would delete %d of the %d rows of %s", e.deleted, e.rows, e.target)
+func (e massDeleteError) Error() string { return string(e) }
+
+func massDeleteRefusal(advice plugins.Advice, format string, values ...any) *plugins.Error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Err: massDeleteError(fmt.Sprintf(format, values...))}).WithAdvice(advice)
 }
 
 func lostRows(c plugins.Changes, hasKey bool) int64 {
@@ -47,43 +47,96 @@ func lostRows(c plugins.Changes, hasKey bool) int64 {
 	return c.Deleted
 }
 
-// MayBeMassDelete reports whether changes are worth counting the rows of their table.
+// MayBeMassDelete reports whether changes may delete most rows of a large table, so that its rows are worth counting.
 func MayBeMassDelete(s rowsync.Settings, c plugins.Changes, hasKey bool) bool {
 	return !s.AllowMassDelete && lostRows(c, hasKey) > rowsync.GuardedRows/2
 }
 
-// IsMassDelete reports whether changes delete most rows of a large table. oldRows is the size of the table before the changes.
+// MayEmpty reports whether changes can have left a table without rows, in a job that must ask before it does that.
+func MayEmpty(spec *job.Spec, s rowsync.Settings, c plugins.Changes) bool {
+	return !s.AllowMassDelete && c.Deleted > c.Inserted && !spec.IsOfOtherTool()
+}
+
+// IsMassDelete reports whether changes empty a table, or delete most rows of a large one. oldRows is its size before them.
 func IsMassDelete(c plugins.Changes, hasKey bool, oldRows int64) bool {
-	return oldRows >= rowsync.GuardedRows && lostRows(c, hasKey) > oldRows/2
+	isEmptied := oldRows > 0 && c.Deleted >= oldRows+c.Inserted
+	return isEmptied || oldRows >= rowsync.GuardedRows && lostRows(c, hasKey) > oldRows/2
 }
 
 // LeastForMassDelete returns the smallest size of a table for which IsMassDelete holds if newRows replace all its rows.
-func LeastForMassDelete(newRows int64) int64 { return max(rowsync.GuardedRows, 2*newRows+1) }
+func LeastForMassDelete(newRows int64) int64 {
+	if newRows == 0 {
+		return 1
+	}
+	return max(rowsync.GuardedRows, 2*newRows+1)
+}
 
-// checkDeletes refuses a mass delete. A file without rows may come from a failed export, so it empties no table of any size.
-// A database that reports no rows has none, and its small tables may become empty.
-func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes, counted plugins.Counters) error {
-	isFileEmpty := counted.RowsRead == 0 && c.Deleted > 0 && c.Updated+c.Unchanged == 0 && !r.settings.AllowMassDelete && r.o.Spec.ReadsFiles()
+// EnoughRowsFor returns the fewest rows that may replace all rows of a table without a question.
+func EnoughRowsFor(oldRows int64) int64 {
+	if oldRows < rowsync.GuardedRows {
+		return 1
+	}
+	return (oldRows + 1) / 2
+}
+
+// Shortfall has the tables, folders or partitions for which a replacement would be a mass delete.
+type Shortfall struct {
+	Parts []string
+	// oldRows is negative if they cannot be counted.
+	oldRows, newRows int64
+}
+
+// Add notes a part with its rows before and after the run.
+func (s *Shortfall) Add(name string, oldRows, newRows int64) {
+	s.Parts = append(s.Parts, name)
+	s.oldRows += oldRows
+	s.newRows += newRows
+}
+
+// Question returns what a person must answer before the run may go on.
+func (s Shortfall) Question() question.Question {
+	return question.MassDelete.About("").Counting(max(s.oldRows-s.newRows, 0), max(s.oldRows, 0))
+}
+
+// Refusal returns the error of the run. The source may have its rows at the next try.
+func (s Shortfall) Refusal() error {
+	name, old, fresh := s.Parts[0], "the "+phrase.Plural(int(s.oldRows), "row"), "only "+phrase.Plural(int(s.newRows), "row")
+	if len(s.Parts) > 1 {
+		name += " and " + phrase.Plural(len(s.Parts)-1, "other partition")
+	}
+	if s.oldRows < 0 {
+		old = "the rows, which cannot be counted,"
+	} else if s.oldRows >= question.MostCounted {
+		old = fmt.Sprintf("the %d or more rows", s.oldRows)
+	}
+	if s.newRows == 0 {
+		fresh = "none"
+	}
+	return job.LateSource.Mark(massDeleteRefusal(remedy.Hint("its rows are unchanged. %s", massDeleteAdvice), "the run would replace %s of %s by %s", old, name, fresh))
+}
+
+// checkDeletes refuses a sync that is a mass delete.
+func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {
 	hasKey := r.plan.Table.HasKey && (r.info().ChangesRows() || r.ReadsOnlyChanges()) // otherwise all rows are replaced
-	if !isFileEmpty && !MayBeMassDelete(r.settings, c, hasKey) {
+	mayEmpty := c.Inserted+c.Updated+c.Unchanged == 0 && MayEmpty(r.o.Spec, r.settings, c)
+	if !mayEmpty && !MayBeMassDelete(r.settings, c, hasKey) {
 		return nil
 	}
 	rows, err := r.oldRows(ctx, c)
-	if err != nil || !isFileEmpty && !IsMassDelete(c, hasKey, rows) {
+	if err != nil || !IsMassDelete(c, hasKey, rows) {
 		return err
 	}
 	advice, err := r.adviseOnMassDelete(ctx)
 	if advice == remedy.None {
 		return err
 	}
-	refusal := (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete,
-		Err: massDeleteError{target: r.info().Name, deleted: lostRows(c, hasKey), rows: rows, isFileEmpty: isFileEmpty}}).
-		WithAdvice(remedy.Hint("its rows are unchanged. %s", advice))
+	refusal := massDeleteRefusal(remedy.Hint("its rows are unchanged. %s", advice),
+		"the sync would delete %d of the %d rows of %s", lostRows(c, hasKey), rows, r.info().Name)
 	last, err := r.lastLoad(ctx)
 	if err != nil {
 		return err
 	}
-	verdict := r.ask(ctx, question.MassDelete.About("", last).Counting(lostRows(c, hasKey), rows), refusal)
+	verdict := r.ask(ctx, question.MassDelete.About("", last).Counting(lostRows(c, hasKey), rows), job.LateSource.Mark(refusal))
 	if r.deleter == nil || !errors.Is(verdict, refusal) {
 		return verdict
 	}
@@ -109,11 +162,11 @@ func (r *Run) lastLoad(ctx context.Context) (string, error) {
 	return jsonText([]any{now.Rows, now.Sample}), err // each refused run has put its own id into this record
 }
 
-// checkNewDay refuses a day that lacks most rows of the newest snapshot. The day itself has no rows to compare with.
+// checkNewDay refuses a day that lacks most rows of a large newest snapshot. The day itself has no rows to lose.
 func (r *Run) checkNewDay(ctx context.Context, newest snapshot, c plugins.Changes) error {
 	c.Deleted = newest.Rows
 	isRenewal := r.o.Plan.Kept != nil // checkDeletes then compares with the day that the log continues
-	if r.settings.AllowMassDelete || isRenewal || !IsMassDelete(c, false, newest.Rows) {
+	if isRenewal || r.settings.AllowMassDelete || newest.Rows < rowsync.GuardedRows || !IsMassDelete(c, false, newest.Rows) {
 		return nil
 	}
 	advice, err := r.adviseOnMassDelete(ctx)
@@ -121,9 +174,8 @@ func (r *Run) checkNewDay(ctx context.Context, newest snapshot, c plugins.Change
 		return err
 	}
 	q := question.MassDelete.About(r.info().Name, newest.Name).Counting(lostRows(c, false), newest.Rows)
-	return r.ask(ctx, q, (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete,
-		Err: fmt.Errorf("%s would get only %d rows, and the snapshot %s has %d", r.info().Name, c.Inserted, newest.Name, newest.Rows)}).
-		WithAdvice(remedy.Hint("the day is not published. %s", advice)))
+	return r.ask(ctx, q, job.LateSource.Mark(massDeleteRefusal(remedy.Hint("the day is not published. %s", advice),
+		"%s would get only %d rows, and the snapshot %s has %d", r.info().Name, c.Inserted, newest.Name, newest.Rows)))
 }
 
 // oldRows returns how many rows the target had before the changes. It stops counting where the deletes are no majority.

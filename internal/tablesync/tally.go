@@ -44,7 +44,7 @@ func (r *Run) compareKeys(ctx context.Context, units []plugins.Manifest) (_ plug
 		seen.Deleted = t.changes.Deleted
 		t.changes = seen
 	}
-	return plugins.KeyDifference{Changes: t.changes, Kept: t.kept, EachDeleted: t.eachDeleted, Close: t.close}, r.checkDeletes(ctx, t.changes, countersOf(slices.Values(units)))
+	return plugins.KeyDifference{Changes: t.changes, Kept: t.kept, EachDeleted: t.eachDeleted, Close: t.close}, r.checkDeletes(ctx, t.changes)
 }
 
 // tallySource adds the keys of the units. It returns what the slots have seen of their rows.

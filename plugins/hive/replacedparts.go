@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/run/oldrows"
 	"github.com/weft-hadoop/weft/plugins"
@@ -14,58 +13,24 @@ import (
 
 var _ oldrows.PartitionReplacer = (*writer)(nil)
 
-// ReplacedParts implements oldrows.PartitionReplacer. A table without partitions is one part.
-func (w *writer) ReplacedParts(ctx context.Context, a plugins.Attempt, rows plugins.RowBatches) (parts []oldrows.Part, _ error) {
+// ReplacedParts implements oldrows.PartitionReplacer.
+func (w *writer) ReplacedParts(ctx context.Context, newRows map[string]int64) (parts []oldrows.Part, _ error) {
 	if err := w.load(ctx); err != nil || w.planned.IsNew {
 		return nil, err
 	}
-	counts, err := w.countByPartition(ctx, a, rows)
-	if err != nil {
-		return nil, err
-	}
 	var stored map[string]*metastore.Partition
-	err = w.withTable(ctx, func(client *metastore.Client, t *metastore.Table) (err error) {
-		stored, err = w.findPartitions(ctx, client, t, func(name string) bool {
-			_, isLoaded := counts[name]
-			return isLoaded
-		})
+	err := w.withTable(ctx, func(client *metastore.Client, t *metastore.Table) (err error) {
+		stored, err = w.findPartitions(ctx, client, t, func(name string) bool { return newRows[name] > 0 })
 		return err
 	})
 	for _, name := range slices.Sorted(maps.Keys(stored)) {
-		part := oldrows.Part{Name: "table " + w.fullName(), NewRows: counts[name], Count: func(ctx context.Context, most int64) (int64, error) {
-			return w.countPartition(ctx, stored[name].Values, most)
-		}}
-		if name != "" {
-			part.Name = "partition " + name + " of " + w.fullName()
-		}
-		parts = append(parts, part)
+		parts = append(parts, oldrows.Part{Name: "partition " + name + " of " + w.fullName(), NewRows: newRows[name],
+			Expected: metastore.StatisticsOf(stored[name].Parameters).Rows,
+			Count: func(ctx context.Context, most int64) (int64, error) {
+				return w.countPartition(ctx, stored[name].Values, most)
+			}})
 	}
 	return parts, err
-}
-
-// countByPartition returns the number of new rows in each partition that the run loads.
-func (w *writer) countByPartition(ctx context.Context, a plugins.Attempt, rows plugins.RowBatches) (map[string]int64, error) {
-	d := w.planned
-	if !d.isDynamic() {
-		var count int64
-		err := rows(ctx, func(b *plugins.Batch) error {
-			count += int64(b.Rows)
-			return nil
-		})
-		return map[string]int64{d.staticName(): count}, err
-	}
-	a, err := d.withDefaults(a)
-	if err != nil {
-		return nil, err
-	}
-	partitioner, err := w.newPartitioner()
-	if err != nil {
-		return nil, err
-	}
-	withDefaults := func(ctx context.Context, visit func(*plugins.Batch) error) error {
-		return rows(ctx, func(b *plugins.Batch) error { return d.passWithDefaults(b, visit) })
-	}
-	return filetarget.CountByPartition(ctx, w.files.Format(), partitioner, a, withDefaults)
 }
 
 // countPartition counts up to most rows. It asks Hive about a transactional table, whose files may hold deleted rows.

@@ -32,6 +32,9 @@ func (r *Run) commitUnits(ctx context.Context) error {
 	if err := r.refuseLostPartitions(ctx); err != nil {
 		return err
 	}
+	if err := r.refuseMassDeleteAtCommit(ctx); err != nil {
+		return err
+	}
 	if err := r.buildKey(ctx); err != nil {
 		return err
 	}

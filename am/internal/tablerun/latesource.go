@@ -27,22 +27,27 @@ func (r *Run) failsOnEmpty() bool {
 	return r.Spec.FailsOnEmpty && r.Spec.Table == nil && !readsChanges && !p.IsOldDay && p.UnreadRows == 0
 }
 
+// countSource reads the planned splits until it has seen most rows.
+func (r *Run) countSource(ctx context.Context, most int64) (_ int64, err error) {
+	reader, err := r.newReader()
+	if err != nil {
+		return 0, err
+	}
+	defer job.Close("reader", reader, &err)
+	return plan.CountRows(ctx, reader, r.plan, r.eachPlannedSplit, most)
+}
+
 // refuseLateSource precedes the first change of the target.
 func (r *Run) refuseLateSource(ctx context.Context) error {
 	if r.isResumed || r.plan.MissingPartition == "" && !r.failsOnEmpty() {
 		return nil
 	}
-	hasRows := false
-	err := retry.Insist(ctx, r.Log, exportDeadline, "look for rows in the source", func(ctx context.Context) error {
-		reader, err := r.newReader()
-		if err != nil {
-			return err
-		}
-		hasRows, err = plan.HasRows(ctx, reader, r.plan, r.eachPlannedSplit)
-		job.Close("reader", reader, &err)
+	var rows int64
+	err := retry.Insist(ctx, r.Log, exportDeadline, "look for rows in the source", func(ctx context.Context) (err error) {
+		rows, err = r.countSource(ctx, 1)
 		return err
 	})
-	if hasRows || err != nil {
+	if rows > 0 || err != nil {
 		return err
 	}
 	if !r.hasMadePlan && r.o.Handover.count == 0 { // the rows may have come since an earlier try has made the plan

@@ -44,6 +44,8 @@ type load struct {
 	request ledger.Request
 	// head is the one about which Decide was last asked; nil if it must be read again.
 	head *ledger.Head
+	// last is the load of the same part that has preceded this one; nil if it is unknown.
+	last *ledger.Load
 	// isOpen says that the ledger has the entry of this master, and that the entry is unfinished.
 	isOpen bool
 	// isCommitted says that the entry needs no further change.
@@ -108,6 +110,7 @@ func (r *Run) consultLedger(ctx context.Context, state *checkpoint.State) error 
 		return err
 	}
 	r.load = l
+	l.last = l.head.LastLoadOf(l.request.Part)
 	if r.o.SourceTables != nil {
 		r.o.CompareTables(l.target.RecallTables(l.head))
 	}

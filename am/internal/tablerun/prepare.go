@@ -110,6 +110,9 @@ func (r *Run) admit(ctx context.Context, state *checkpoint.State) error {
 		r.findUnchanged(ctx, state)
 		return nil
 	}
+	if err := r.refuseMassDeleteBeforePrepare(ctx); err != nil {
+		return err
+	}
 	if err := r.claimRows(ctx); err != nil {
 		return err
 	}

@@ -48,7 +48,8 @@ func (r *Run) Result(final sched.Finish) *job.Result {
 		result.RecentTables = 1
 	}
 	result.Divided, result.Guarantee, result.Range = len(r.divisions.divided), r.guarantee, r.plan.Range()
-	if result.ExitCode == job.ExitUsage && result.RowsRead > 0 { // ExitUsage promises that nothing was changed
+	hasOnlyStaged := result.Reason == plugins.ReasonMassDelete && !plugins.DeliveryOf(r.committer).IsDirect()
+	if result.ExitCode == job.ExitUsage && result.RowsRead > 0 && !hasOnlyStaged { // ExitUsage promises that nothing was changed
 		result.ExitCode = job.ExitFailed
 	}
 	result.DirtyReasons, result.DirtySample = r.machine.Dirty()

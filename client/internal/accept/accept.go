@@ -18,6 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/openrun"
 	"github.com/weft-hadoop/weft/client/internal/restart"
 	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/targets"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
@@ -206,6 +207,10 @@ func acceptInTable(ctx context.Context, r *openrun.Run, choice question.Choice, 
 	case question.LateRows, question.UnclearPosition, question.RestoredTarget, question.MissingRows:
 		isLocal = !jobledger.SharesPositions(r.Spec)
 		err = increment.Answer(ctx, increment.Options{Spec: r.Spec, Run: r.ID, Registry: r.Op.Registry, Root: r.Folder.Root(), Log: r.Op.Log}, choice)
+	case question.MassDelete:
+		if choice.AllowsMassDeletes() {
+			err = targets.AllowInRecord(ctx, r, true)
+		}
 	case question.DeletedRows:
 		err = restart.AcceptDeleted(ctx, r.Op, r.Spec, r.ID)
 	}

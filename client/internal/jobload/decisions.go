@@ -5,7 +5,6 @@ import (
 
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
-	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -48,9 +47,8 @@ func CheckDecisions(registry *plugins.Registry, spec *job.Spec, d job.Decisions)
 	isHistory := someTable(func(reader, _ *jsontree.Node) bool { return job.IsHistory(reader) })
 	hasPartitions := someTable(func(_, writer *jsontree.Node) bool { return writer.Get("partition") != nil })
 	switch {
-	case d.AllowMassDelete && !syncs && !hasPartitions && !mayMissPartition(registry, spec):
-		return apierror.Usage("--allow-mass-delete", "remove it",
-			"the job is no sync, and replaces no rows by those of a partition; another copy has this guard only if its source is a pipe")
+	case d.AllowMassDelete && !syncs && !mayRemoveRows(registry, spec):
+		return apierror.Usage("--allow-mass-delete", "remove it", "the job removes no rows")
 	case d.TakeOver && !syncs && !hasPartitions:
 		return apierror.Usage("--take-over", "remove it", "the job is no sync, and replaces no partition")
 	case d.ReplaceOldDay && !syncs:
@@ -61,18 +59,10 @@ func CheckDecisions(registry *plugins.Registry, spec *job.Spec, d job.Decisions)
 	return nil
 }
 
-// mayMissPartition reports whether a missing partition could empty the target of a job. It is also true if the plugins
-// cannot be asked yet, as before the tables of the job are known.
-func mayMissPartition(registry *plugins.Registry, spec *job.Spec) bool {
-	if removal, err := spec.Removal(registry); err == nil && removal.Extent == "" {
-		return false
-	}
-	reader, err := spec.NewReader(registry, "check", nil, nil)
-	if err != nil {
-		return true
-	}
-	defer reader.Close() // it was never opened
-	return abilities.OfReader(reader).Partitioned != nil
+// mayRemoveRows is also true if the writer cannot be asked yet, as before the tables of the job are known.
+func mayRemoveRows(registry *plugins.Registry, spec *job.Spec) bool {
+	removal, err := spec.Removal(registry)
+	return err != nil || removal.Extent != "" || spec.HasTables()
 }
 
 // WithRebuild returns a copy of the job that builds these tables anew.

@@ -43,7 +43,6 @@ type Options struct {
 	AllowMassDelete, TakeOver bool
 	OnGap                     string
 	ReplaceOldDay             bool
-	MayBeCut                  bool
 	Secrets                   map[string]string
 	Argument                  string
 }
@@ -61,7 +60,6 @@ type Job struct {
 	File    string
 	Options Options
 
-	MayBeCut                     bool // see Options
 	UsesClock, UsesPreviousStart bool
 	// ClockDates is job.Start.ClockDates.
 	ClockDates []string
@@ -83,7 +81,7 @@ func load(env *operation.Env, file string, o Options, isScheduled bool) (*Job, e
 	}
 	how := jobfile.Options{Params: o.Params, Registry: env.Registry, Site: env.Config.Site, Strict: o.Strict, Poll: o.Poll, MayPoll: o.MayPoll,
 		Getenv: env.Config.Getenv, Dialect: o.Dialect, IsScheduled: isScheduled, CheckTimes: scheduler.CheckTimes}
-	j := &Job{Secrets: maps.Clone(o.Secrets), File: file, Options: o, MayBeCut: o.MayBeCut}
+	j := &Job{Secrets: maps.Clone(o.Secrets), File: file, Options: o}
 	how.UsesClock = &j.UsesClock
 	how.PreviousStart, how.UsesPreviousStart = o.PreviousStart, &j.UsesPreviousStart
 	how.ClockDates = &j.ClockDates

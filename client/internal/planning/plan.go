@@ -15,7 +15,6 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/openrun"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/position"
-	"github.com/weft-hadoop/weft/client/internal/precheck"
 	"github.com/weft-hadoop/weft/client/internal/pseudonyms"
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/ledger"
@@ -93,12 +92,6 @@ func Make(ctx context.Context, env *operation.Env, j *jobload.Job) (p *Plan, err
 	var copied catalogues.Copy
 	if p, err = makePlan(ctx, one, &copied); err != nil {
 		return nil, err
-	}
-	if j.MayBeCut && p.ExitCode == errcode.ExitOK {
-		if err := precheck.RefuseBrokenPipe(ctx, op, open); err != nil {
-			found := []plugins.Finding{plugins.FindingOf("", err)}
-			p.Target, p.ExitCode = append(p.Target, op.Remarks(found)...), exitCodeOf(found)
-		}
 	}
 	p.Job, p.Lacks = spec.Masked(), lacks(ctx, op, one.Spec, copied)
 	return p, nil

@@ -116,9 +116,6 @@ func startAdmitted(ctx context.Context, env *operation.Env, j *jobload.Job, o Op
 				return err
 			}
 		}
-		if j.MayBeCut {
-			return precheck.RefuseBrokenPipe(ctx, op, s.Spec)
-		}
 		return nil
 	})
 	if err == nil {

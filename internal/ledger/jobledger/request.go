@@ -46,6 +46,9 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 	r.Reads = digests.Reads
 	r.Series = digests.Series
 	r.Writes = digests.Writes
+	if filter := spec.Selection(); filter != "" {
+		r.Filter = ledger.Digest(job.WithoutDates(filter))
+	}
 	r.Dates = digests.Dates
 	r.DatedSource = digests.DatedSource
 	if r.FirstTry.IsZero() || r.FirstTry.After(plan.Created) {
@@ -94,7 +97,7 @@ func (t *Target) jobDigests() *ledger.Load {
 
 // SharesPositions is false for the job of a tool that keeps no position in its target.
 func SharesPositions(spec *job.Spec) bool {
-	return spec.Dialect == plugins.DialectNative && spec.FrontEnd() != remedy.Sqoop && !spec.OnlySyncs()
+	return !spec.IsOfOtherTool() && !spec.OnlySyncs()
 }
 
 // mode adds what the plan knows to ledger.ModeOf.

@@ -119,7 +119,7 @@ func Table() []Entry {
 		{Deadline, ExitTemporary, "the source or target server did not answer in time", "the message names the time limit and its setting"},
 		{SnapshotLost, ExitFailed, "the snapshot of the source that consistency: snapshot needs is lost", "weft resume RUN --consistency split reads the remaining rows as they are now, --from-scratch starts again; onSnapshotLoss: degrade continues automatically"},
 		{Behind, ExitTemporary, "rows are missing in the source that were there when the run was planned; it may be a replica that lags behind", "weft resume RUN when the replica has caught up, or weft resume RUN --from-scratch"},
-		{MassDelete, ExitUsage, "a sync or a copy from a pipe would delete most rows of a table, or most tables", "check the source and the filter; if they are right, run it once with --allow-mass-delete"},
+		{MassDelete, ExitUsage, "the run would empty a table, delete most of its rows, or drop most tables", "check the source and the filter; if they are right, run it once with --allow-mass-delete"},
 		{ForeignRows, ExitFailed, "the target of a sync, or a partition that a run replaces, has rows that do not come from its source", "check the target; if the run may change them, run it once with --take-over"},
 		{HiddenValues, ExitUsage, "values that the job masks or drops would reach the target in another column, or stay in its old rows", "hide that column too, or follow the hint"},
 		{RepeatedKey, ExitUsage, "different rows of the source have one key in the target", "name a key that is unique in all rows"},

@@ -36,7 +36,7 @@ func TestTable(t *testing.T) {
 // docs/reference/codes.md shows the table. WEFT_REWRITE=1 writes it anew.
 func TestCodesAreDocumented(t *testing.T) {
 	var b strings.Builder
-	b.WriteString("# Error codes\n\nEvery error that weft shows has a code; codes never change their meaning. The exit code of the program follows from it.\n\n")
+	b.WriteString("# Error codes\n\nEvery error that weft shows has a code; codes never change their meaning. The exit code of the program follows from it, but 2 becomes 1 if the run may have changed its target.\n\n")
 	b.WriteString("| code | exit | meaning | what to do |\n| --- | --- | --- | --- |\n")
 	for _, e := range Table() {
 		fmt.Fprintf(&b, "| %s | %d | %s | %s |\n", e.Code, e.Exit, cell(e.Meaning), cell(e.Remedy))

@@ -5,8 +5,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"strings"
-
-	"github.com/tidwall/gjson"
 )
 
 // PipeFolderPrefix begins the name of the temporary folder that a copy into a pipe writes.
@@ -18,12 +16,6 @@ const InputFolderPrefix = "weft-input-"
 // ReadsPipe reports whether the source of the job was a pipe.
 func (s *Spec) ReadsPipe() bool {
 	return bytes.Contains(s.Reader.Config, []byte("/"+InputFolderPrefix))
-}
-
-// ReadsFiles reports whether the reader names files, on any file system or object store.
-func (s *Spec) ReadsFiles() bool {
-	reader := gjson.ParseBytes(s.Reader.Config)
-	return reader.Get("path").Exists() || reader.Get("object").Exists()
 }
 
 // WritesPipe reports whether the job is a copy into a pipe.

@@ -24,6 +24,11 @@ func (s *Spec) FrontEnd() remedy.FrontEnd {
 	return remedy.JobFile
 }
 
+// IsOfOtherTool reports whether the job was written for FlinkX, DataX or Sqoop. It must give the result of that tool.
+func (s *Spec) IsOfOtherTool() bool {
+	return s.Dialect == plugins.DialectFlinkX || s.Dialect == plugins.DialectDataX || s.FrontEnd() == remedy.Sqoop
+}
+
 // Remedies returns the hint of the run as data.
 func (r *Result) Remedies() plugins.Advice { return remedy.Of(r.Hint, r.Advice) }
 

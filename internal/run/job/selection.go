@@ -9,7 +9,10 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
+
+	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange/renames"
 	"github.com/weft-hadoop/weft/plugins"
@@ -80,6 +83,22 @@ func (s *Spec) SelectingSettings(withoutPlace bool) map[string]any {
 		}
 	}
 	return settings
+}
+
+// conditionKeys are the paths of the reader settings that keep some rows of a source.
+var conditionKeys = []string{"where", "query", "querySql", "connection.#.querySql|@flatten|0", "customSql", "pipeline", "search", "range",
+	"partitionFilter", "filterRegex"}
+
+// Selection describes how the job chooses among the rows of its source, whichever source that is. It is empty for all rows.
+func (s *Spec) Selection() string {
+	text := s.Filter()
+	for _, value := range gjson.GetManyBytes(s.maskedReader().Config, conditionKeys...) {
+		text += value.String()
+	}
+	if s.Setting.Limit > 0 {
+		text += " limit " + strconv.FormatInt(s.Setting.Limit, 10)
+	}
+	return text
 }
 
 // selector is plugins.Setup.Source. It compares only runs of one job, because two jobs may well

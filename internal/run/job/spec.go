@@ -219,6 +219,9 @@ type ErrorLimit struct {
 	Dialect plugins.Dialect `json:"dialect"`
 }
 
+// IsStated is false for a job that has neither limit.
+func (l ErrorLimit) IsStated() bool { return l.Record >= 0 || l.Percentage >= 0 }
+
 // Verify says how a run is verified.
 type Verify string
 

@@ -1,5 +1,5 @@
-// Package oldrows counts the rows that a run would replace, before it begins. The client compares them with the rows of a
-// pipe. A writer that replaces single partitions says which ones these are.
+// Package oldrows counts the rows that a run would replace, for the guard against mass deletes. A writer that replaces single
+// partitions says which ones these are.
 package oldrows
 
 import (
@@ -16,15 +16,17 @@ type Part struct {
 	Name string
 	// NewRows is the number of rows that the run writes there.
 	NewRows int64
+	// Expected is the number of rows that it should have now, by a record that is cheaper than Count; -1 if there is none.
+	Expected int64
 	// Count counts the rows that it has now, and may stop at most. It returns -1 if it cannot tell.
 	Count func(ctx context.Context, most int64) (int64, error)
 }
 
 // PartitionReplacer is a writer that may replace only those partitions that get rows.
 type PartitionReplacer interface {
-	// ReplacedParts returns the existing partitions that a run with these rows would replace. It changes nothing.
-	// The attempt has only Columns and Target. The parts are valid until the writer is closed.
-	ReplacedParts(ctx context.Context, a plugins.Attempt, rows plugins.RowBatches) ([]Part, error)
+	// ReplacedParts returns the existing partitions that a run replaces. newRows has its rows for each plugins.File.Partition.
+	// It changes nothing. The parts are valid until the writer is closed.
+	ReplacedParts(ctx context.Context, newRows map[string]int64) ([]Part, error)
 }
 
 // Count reads a table until it has seen most rows. A row that the reader refuses counts too. The reader is a plugins.Describer.

@@ -40,6 +40,8 @@ const Drained = "drained"
 const (
 	Remove  = "remove"
 	Restart = "restart"
+	// Always is the answer to MassDelete that lifts this guard of a table for good.
+	Always = "always"
 )
 
 // replaceRows is the answer to ChangedFiles that needs Question.CanRemove.
@@ -85,8 +87,11 @@ func joined(groups ...map[Kind]guard) map[Kind]guard {
 
 var runKinds = map[Kind]guard{
 	MassDelete: {NextLoadOfPart, []answer{{name: "delete", effect: func(q Question) string {
-		return fmt.Sprintf("the next sync deletes or leaves out %d of the %d rows", q.Count, q.Total)
-	}}}},
+		if q.Total == 0 {
+			return "the next run removes the old rows, however many they are"
+		}
+		return fmt.Sprintf("the next run deletes or leaves out %d of the %d rows", q.Count, q.Total)
+	}}, {name: Always, lasts: true, effect: says("the table often loses most of its rows, so each later run of any job may delete them")}}},
 	MissingPartition: {NextLoadOfPart, []answer{{name: "empty", effect: says("the next run empties the target if that partition is still missing")}}},
 	LostPartitions: {NextLoadOfPart, []answer{{name: "replace", effect: func(q Question) string {
 		return fmt.Sprintf("the next run replaces the whole table, and removes %d of its %d partitions", q.Count, q.Total)

@@ -133,6 +133,9 @@ func (c Choice) lasts() bool {
 	return slices.ContainsFunc(kinds[c.Kind].answers, func(a answer) bool { return a.name == c.Answer && a.lasts })
 }
 
+// AllowsMassDeletes reports whether the answer is the lasting permission of a table. That holds for each job and each part.
+func (c Choice) AllowsMassDeletes() bool { return c.Kind == MassDelete && c.Answer == Always }
+
 // HasColumn reports whether the question is about a column.
 func (q Question) HasColumn(name string) bool {
 	return slices.ContainsFunc(q.Columns, func(own string) bool { return strings.EqualFold(own, name) })
@@ -141,6 +144,9 @@ func (q Question) HasColumn(name string) bool {
 // Covers reports whether the person has seen the danger of a later question. A source changes between two runs, so the
 // count may have grown by a tenth. But it must not have grown to all that the target has.
 func (c Choice) Covers(q Question) bool {
+	if c.AllowsMassDeletes() {
+		return q.Kind == MassDelete
+	}
 	hasSubject := c.Subject == q.Subject
 	if len(q.Columns) > 0 {
 		hasSubject = !slices.ContainsFunc(q.Columns, func(name string) bool { return !c.HasColumn(name) })

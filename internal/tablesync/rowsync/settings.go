@@ -12,7 +12,7 @@ import (
 type Settings struct {
 	Deletes         string `json:"deletes" level:"advanced" values:"apply,mark,keep" default:"apply" doc:"What happens to a row that the source no longer has. mark writes the time into deletedColumn."`
 	DeletedColumn   string `json:"deletedColumn" level:"advanced" default:"deleted_at" doc:"The column for deletes mark. The job must deliver it, with NULL in each row."`
-	AllowMassDelete bool   `json:"allowMassDelete" level:"advanced" doc:"Lets a sync delete more than half of a table with 1,000 rows or more."`
+	AllowMassDelete bool   `json:"allowMassDelete" level:"advanced" doc:"Lets a sync empty a table, or delete more than half of one with 1,000 rows or more."`
 	TakeOver        bool   `json:"takeOver" level:"advanced" doc:"Lets the first sync change a table with rows that weft has not written."`
 	ReplaceOldDay   bool   `json:"replaceOldDay" level:"advanced" level.elasticsearch:"hidden" level.hbase:"hidden" level.mongodb:"hidden" doc:"Lets a sync replace the snapshot of a day although it has written a later one."`
 	KeepDays        int    `json:"keepDays" level:"advanced" level.elasticsearch:"hidden" level.hbase:"hidden" level.mongodb:"hidden" doc:"How many daily snapshots stay. A sync removes its older days. 0 keeps all."`

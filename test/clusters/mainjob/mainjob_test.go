@@ -54,11 +54,18 @@ func onCluster(t *testing.T, kerberos bool) {
 		target := r.Target(t)
 		succeeds(t, submit(t, "undisturbed", target), target, 1)
 
-		// Only the ApplicationMaster knows this warning.
-		const warning = "the run has read 0 rows, and writeMode has removed existing rows or files"
 		empty := table.Job(target, 1, rig.Params{"writeMode": "overwrite"})
 		empty.Reader = table.Reader(rig.Params{"where": "1 = 0"})
-		got := r.Weft(t, "submit", empty.File(t), "-o", "json")
+		r.Weft(t, "submit", empty.File(t), "-o", "json").Want(t, 2, "E3030", "would replace the 6000 rows", `"kind":"mass-delete"`)
+		table.Equal(t, r.Folder(target))
+
+		// A job of FlinkX has no such guard. Only the ApplicationMaster knows its warning.
+		const warning = "the run has written 0 rows, and the setting writeMode has removed the old rows"
+		empty.Writer = rig.Side{Name: "hdfswriter", Parameter: rig.Params{"path": target, "fileType": "text", "writeMode": "overwrite",
+			"column": []rig.Params{{"name": "id", "type": "bigint"}}}}
+		empty.Reader.Parameter["column"] = []string{"id"}
+		empty.Setting = rig.Params{}
+		got := r.Weft(t, "submit", rig.File(t, "job.json", strings.Replace(empty.JSON(t), ",\n  \"weft\": 1", "", 1)), "--dialect=flinkx", "-o", "json")
 		got.Want(t, 0, "WARN  writer   "+warning, `"message":"`+warning)
 		if strings.Count(got.Stderr, warning) != 1 || strings.Contains(got.Stderr, "level=") {
 			t.Errorf("want the warning once, and no log:\n%s", got.Stderr)

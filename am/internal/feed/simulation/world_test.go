@@ -212,7 +212,7 @@ func (w *world) spec() *job.Spec {
 		spec.Rules = []job.Rule{{Match: []string{job.MatchAll}}}
 	}
 	if w.store.Refuses != nil {
-		spec.Setting.ErrorLimit.Record = -1
+		spec.Setting.ErrorLimit.Record, spec.Setting.ErrorLimit.Percentage = -1, 100
 	}
 	if w.keepsEvenRows {
 		spec.Transforms = []job.Transform{{Where: "n % 2 = 0"}}
