@@ -70,7 +70,11 @@ func newLayout(m *Master) layout {
 		return &oneTable{m: m}
 	}
 	m.o.Spec = m.o.Spec.WithPool()
+	snapshot := &runSnapshot{m: m}
+	if m.o.Spec.Setting.Consistency == plugins.ConsistencyAuto {
+		m.o.Spec.RunSnapshot = snapshot.tokenFor
+	}
 	catalog := tables.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Log: m.o.Log}
-	return &manyTables{m: m, catalog: catalog, isUnchanged: map[string]bool{}, isDropped: map[string]bool{}, searching: make(chan struct{}, 1),
+	return &manyTables{m: m, catalog: catalog, snapshot: snapshot, isUnchanged: map[string]bool{}, isDropped: map[string]bool{}, searching: make(chan struct{}, 1),
 		vanished: vanishedTables{Options: catalog, last: m.o.LastSearch, confirmCurrent: m.confirmCurrent, answers: tables.DropAnswers{Root: m.o.Root}}}
 }

@@ -24,6 +24,7 @@ import (
 // commit adds the foreign keys and the objects that need the tables, confirms the log range, and drops the targets of
 // vanished tables.
 func (l *manyTables) commit(ctx context.Context) sched.Event {
+	l.snapshot.release()
 	m, runs := l.m, &l.m.tables
 	keys := group.ForeignKeys{Spec: m.o.Spec, Registry: m.o.Registry, Log: m.o.Log, Host: host{m}, TableOf: l.tableOf}
 	if runs.summary.succeeded < len(runs.summary.tables) {

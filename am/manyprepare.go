@@ -75,6 +75,9 @@ func (l *manyTables) arrange(ctx context.Context, t *tableList) error {
 	if !l.m.feed.IsSync() {
 		l.kept = tablerun.LoadKeptPlans(ctx, l.m.o.Root, l.m.o.Spec, t.list.Tables)
 	}
+	if len(t.waiting) < len(t.list.Tables) || l.m.stored.Prepared && l.m.o.Spec.Setting.Subset != nil { // a subset has chosen its keys
+		l.snapshot.noteEarlierReads()
+	}
 	if err := l.prepareConsistency(ctx, t, l.m.stored); err != nil {
 		return err
 	}

@@ -29,6 +29,7 @@ type manyTables struct {
 	m        *Master
 	catalog  tables.Options
 	vanished vanishedTables
+	snapshot *runSnapshot
 	// lacking is set when the tables are known.
 	lacking *lackingTables
 	// objects is set when the tables are known, if the job copies the schema.
@@ -203,6 +204,7 @@ func (l *manyTables) tableEnded(t *tableRun, result *job.Result, err error) {
 }
 
 func (l *manyTables) close(ctx context.Context, _, isReplaced bool) error {
+	l.snapshot.release()
 	_ = l.m.o.Spec.Pool.Close() // its connections are idle
 	l.shared.Load().Close()
 	if l.kept == nil || isReplaced {

@@ -64,17 +64,25 @@ func (m *Master) offerSlot(id uint64, r umbilical.TaskRequest) {
 		return
 	}
 	delete(m.tables.bySlot, slot)
+	if t := m.tables.byRun[r.KeepsViewOf]; r.KeepsViewOf != "" && (t == nil || !t.run.AwaitsView(r.Container)) {
+		m.o.Inbox.AnswerNext(id, umbilical.Assignment{Directive: umbilical.Wait}) // at once, because the view has locks
+		return
+	}
 	m.step(ev)
 }
 
-// lend gives a slot to the stream, or to the oldest table that has a ready split.
+// lend gives a slot to the table whose view it has kept, to the stream, or to the oldest table that has a ready split.
 func (m *Master) lend(e sched.Lend) {
 	slot := job.SlotID{Container: e.TaskRequest.Container, Number: e.TaskRequest.Slot}
 	m.tables.told.Ready--
-	switch t := m.tables.demand.next(); {
-	case m.feed.WantsSlot():
+	t, keepsView := m.tables.demand.next(), e.TaskRequest.KeepsViewOf != ""
+	if keepsView {
+		t = m.tables.byRun[e.TaskRequest.KeepsViewOf]
+	}
+	switch {
+	case !keepsView && m.feed.WantsSlot():
 		m.o.Inbox.AnswerNext(e.ID, umbilical.Assignment{Directive: umbilical.GoOn, Stream: m.feed.Borrow(slot), Limits: m.share(e.Sharers)})
-	case t != nil:
+	case t != nil && t.run.IsActive():
 		m.tables.bySlot[slot] = t
 		m.stepTable(t, sched.TaskRequested{ID: e.ID, TaskRequest: e.TaskRequest}, false)
 	default:
@@ -157,7 +165,9 @@ func (m *Master) stepTable(t *tableRun, ev sched.Event, drains bool) {
 	for _, e := range t.run.Step(ev) {
 		switch e := e.(type) {
 		case sched.Assign:
-			m.o.Inbox.AnswerNext(e.ID, umbilical.Assignment{Directive: umbilical.GoOn, Task: t.run.Task(e), SplitSnapshot: t.run.SplitSnapshot(), Table: m.layout.assigned(t),
+			task := t.run.Task(e)
+			m.o.Inbox.AnswerNext(e.ID, umbilical.Assignment{Directive: umbilical.GoOn, Task: task, Table: m.layout.assigned(t),
+				SplitSnapshot: t.run.MomentOf(task), IgnoresNewColumns: t.run.IgnoresNewColumns(),
 				Planned: t.run.Plan().Created, Limits: m.share(m.machine.Sharers()), Snapshot: m.snap.coordinator.Snapshot()})
 		case sched.AskAgain:
 			m.execute(e)

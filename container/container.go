@@ -15,6 +15,7 @@
 package container
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -169,6 +170,11 @@ func (s *slot) run(ctx context.Context) (err error) {
 	}()
 	for {
 		a, err := s.next(ctx)
+		if a.Task == nil && s.plugins != nil {
+			if err := s.plugins.EndView(ctx); err != nil {
+				s.o.Log.Debug("end the view of a table", "err", err) // its connection is closed
+			}
+		}
 		switch {
 		case errors.Is(err, umbilical.ErrClosed):
 			return nil
@@ -236,7 +242,7 @@ func (s *slot) move(ctx context.Context, a umbilical.Assignment) error {
 	}
 	setting := s.o.Spec.Setting
 	ending := pump.Run(ctx, pump.Options{
-		Task: *a.Task, SplitSnapshot: a.SplitSnapshot, Container: s.o.ID, Plugins: s.plugins, Link: s.o.Link,
+		Task: *a.Task, SplitSnapshot: a.SplitSnapshot, IgnoresNewColumns: a.IgnoresNewColumns, Container: s.o.ID, Plugins: s.plugins, Link: s.o.Link,
 		Dirty:   dirty.New(s.folder.FS, s.folder.DirtyDir(), a.Task.Attempt),
 		Limiter: s.limiter, UnitBytes: orMax(setting.UnitBytes), UnitInterval: interval(setting),
 		Checksum: setting.Verify != job.VerifyOff, Reread: setting.Verify == job.VerifyChecksum, MaxDirty: setting.ErrorLimit.Record,
@@ -370,6 +376,9 @@ func (s *slot) taskRequest() umbilical.TaskRequest {
 	w := umbilical.TaskRequest{Run: s.o.Run, Container: s.o.ID, Slot: s.number, Refused: s.refused}
 	if s.plugins != nil {
 		w.Snapshot = s.plugins.Attached()
+	}
+	if s.plugins != nil && s.plugins.KeepsView() {
+		w.KeepsViewOf = cmp.Or(s.table, s.o.Run)
 	}
 	return w
 }

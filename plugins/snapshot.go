@@ -10,11 +10,15 @@ type Consistency string
 
 // The levels of consistency.
 const (
+	// ConsistencyAuto: each table of a database is read as of one moment, and all tables as of the same one if the server
+	// offers that without a lock. A run that loses a moment goes on. This is the default. The engine sees to it, so a
+	// reader finds ConsistencySplit in its Setup.
+	ConsistencyAuto Consistency = "auto"
 	// ConsistencySnapshot: all splits see the source as it was at one moment.
 	// The reader must be a Snapshotter.
 	ConsistencySnapshot Consistency = "snapshot"
 	// ConsistencySplit: each split is read in its own view, taken when reading begins. After an
-	// interruption it continues in a new view. This is the default, also for "".
+	// interruption it continues in a new view. A reader takes "" for this level.
 	ConsistencySplit Consistency = "split"
 	// ConsistencyNone: each query has its own view. No view is kept for a whole split.
 	ConsistencyNone Consistency = "none"

@@ -71,6 +71,8 @@ func planInitialLoad(ctx context.Context, o Options, made *Result, key sqlwrite.
 		return nil
 	}
 	source.PreferBlocks()
+	source.PreferSnapshotOfRun(o.Spec.SnapshotOfRun(ctx))
+	keepMoments(o, abilities.OfReader(reader))
 	splitter := abilities.OfReader(reader).Splitter // each database is one
 	if plan.Splits, err = splitter.Splits(ctx, wantedSplits(setting)); err != nil {
 		return fmt.Errorf("split the source: %w", err)

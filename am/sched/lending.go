@@ -18,6 +18,9 @@ import (
 //	           SlotReturned  <---------------  an attempt has ended
 //	ContainerEnded -> LoansLost ------------>  LoansLost
 //
+// A slot that has kept its view of a table is lent although no split is ready. That table may have hidden its splits from
+// all other slots.
+//
 // A table that has the id of its run can adopt the attempts of an earlier generation (adopt.go):
 //
 //	Planned.NextUnit, TableCalled -> Adopt.Claims --->  Planned.Claims -> Adopt
@@ -103,6 +106,9 @@ const unknownSlot = -1
 
 // LentSlots counts the slots that tables and the stream have.
 func (m *Machine) LentSlots() int { return m.lentCount }
+
+// Attempts counts the running attempts of a table.
+func (m *Machine) Attempts() int { return m.running() }
 
 // Sharers returns the number of slots that share the speed limits of the job.
 func (m *Machine) Sharers() int { return m.busySlots() }

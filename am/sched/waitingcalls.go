@@ -56,7 +56,7 @@ func (m *Machine) answerCall(p waitingCall) bool {
 		m.sendTask(p, m.unconfirmedSplit(p.want))
 	case m.phase == running && m.splits.ready > 0 && m.running() < m.config.Slots:
 		m.assign(p, m.nextSplit())
-	case m.phase == running && m.tables.Ready > 0 && m.running() < m.slots():
+	case m.phase == running && (m.tables.Ready > 0 || p.want.KeepsViewOf != "") && m.running() < m.slots():
 		m.lend(p)
 	case m.now.Sub(p.since) >= m.config.RequestTimeout:
 		m.emit(AskAgain{ID: p.id})

@@ -24,6 +24,8 @@ type table struct {
 	// spec reads the table without transforms. where is the job's own condition for it.
 	spec  *job.Spec
 	where string
+	// snapshot is that of the run, in which the rows will be read too; "" for none.
+	snapshot string
 	// described has all columns, and read those of keys.
 	described, read []plugins.Column
 	definition      *plugins.Definition
@@ -65,6 +67,7 @@ func (s *search) loadTables(ctx context.Context, list []job.Table) (err error) {
 			return err
 		}
 		t.spec.Transforms, t.spec.Setting.Consistency = nil, plugins.ConsistencySplit
+		t.snapshot = t.spec.SnapshotOfRun(ctx)
 		s.tables = append(s.tables, t)
 	}
 	if s.start, err = s.tableNamed(s.Table); err != nil {
@@ -108,6 +111,7 @@ func (s *search) withReader(t *table, columns []plugins.Column, do func(*sqlread
 	}
 	defer job.Close("reader", reader, &err)
 	shared := abilities.OfReader(reader).SQL // all systems have one
+	shared.Shared().PreferSnapshotOfRun(t.snapshot)
 	return do(shared.Shared())
 }
 

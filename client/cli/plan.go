@@ -217,6 +217,8 @@ func consistencyText(s job.Setting) string {
 			end = "the remaining rows are read as they are then (onSnapshotLoss: degrade)"
 		}
 		return "snapshot: all splits see the source at one moment, as long as one slot is connected; if all containers are lost, " + end
+	case plugins.ConsistencyAuto:
+		return "auto: each table of a database is read as of one moment, if its server can do that"
 	case plugins.ConsistencyNone:
 		return "none: each query sees the source at its own moment"
 	}

@@ -48,6 +48,7 @@ func TestPlanShowsSettingsAsTheyAre(t *testing.T) {
 func TestWhichMomentIsSaid(t *testing.T) {
 	for want, s := range map[string]job.Setting{
 		"split: each split":              {},
+		"auto: each table":               {Consistency: plugins.ConsistencyAuto},
 		"none: each query":               {Consistency: plugins.ConsistencyNone},
 		"the run fails (onSnapshot":      {Consistency: plugins.ConsistencySnapshot, OnSnapshotLoss: job.LossFail},
 		"the remaining rows are read as": {Consistency: plugins.ConsistencySnapshot, OnSnapshotLoss: job.LossDegrade},

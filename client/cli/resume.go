@@ -76,7 +76,7 @@ A run with many tables continues with those that have not succeeded, also with
 	f.follow.addSubmitting(cmd, &f.NoCheck)
 	flags.StringVar(&f.errorLimit, "error-limit", "", "new error limit for the whole run: N rows, or N% of the rows read")
 	flags.IntVar(&f.MemoryMiB, "memory", 0, "new size of each container in MiB")
-	flags.StringVar(&f.consistency, "consistency", "", "consistency for the rest of the source: snapshot, split or none")
+	flags.StringVar(&f.consistency, "consistency", "", "consistency for the rest of the source: auto, snapshot, split or none")
 	flags.BoolVar(&f.FromScratch, "from-scratch", false, "remove what the run has written and start again from the beginning")
 	flags.BoolVar(&f.AcceptDeleted, "accept-deleted", false, "continue although rows of the run were deleted from its target")
 	flags.BoolVar(&f.RereadSecrets, "new-password", false, "replace the stored password of the source or the target")
@@ -94,9 +94,9 @@ func (f *resumeFlags) parse(cmd *cobra.Command) error {
 		return usage(cmd, fmt.Errorf("--memory %d: want MiB", f.MemoryMiB))
 	}
 	switch f.Consistency = plugins.Consistency(f.consistency); f.Consistency {
-	case "", plugins.ConsistencySnapshot, plugins.ConsistencySplit, plugins.ConsistencyNone:
+	case "", plugins.ConsistencyAuto, plugins.ConsistencySnapshot, plugins.ConsistencySplit, plugins.ConsistencyNone:
 	default:
-		return usage(cmd, fmt.Errorf("--consistency %s: want snapshot, split or none", f.consistency))
+		return usage(cmd, fmt.Errorf("--consistency %s: want auto, snapshot, split or none", f.consistency))
 	}
 	if !cmd.Flags().Changed("error-limit") {
 		return nil

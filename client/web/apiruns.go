@@ -284,7 +284,7 @@ type apiResumeInput struct {
 	ErrorLimit      *int64              `json:"error_limit" range:"0,1000000000000000" doc:"The new limit of dirty rows for the whole run."`
 	ErrorPercentage *float64            `json:"error_percentage" range:"0,100" doc:"The new limit as a share of the rows read."`
 	MemoryMiB       int                 `json:"memory_mib" range:"1,16777216" doc:"The new size of each container on a cluster."`
-	Consistency     plugins.Consistency `json:"consistency" values:"snapshot,split,none" doc:"How the rest of the source is read."`
+	Consistency     plugins.Consistency `json:"consistency" values:"auto,snapshot,split,none" doc:"How the rest of the source is read."`
 	FromScratch     bool                `json:"from_scratch" doc:"Remove what the run has written, and start again."`
 	AcceptDeleted   bool                `json:"accept_deleted" doc:"Continue although rows of the run were deleted from its target."`
 	Table           string              `json:"table" doc:"The tables for from_scratch and accept_deleted: a name or a pattern."`

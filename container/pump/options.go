@@ -16,8 +16,9 @@ import (
 type Options struct {
 	// Task is the attempt, where it starts, and the number of its next unit.
 	Task job.Task
-	// SplitSnapshot is the token of the snapshot that the splits of an SQL table share; empty for none.
-	SplitSnapshot string
+	// SplitSnapshot and IgnoresNewColumns are those of the umbilical.Assignment.
+	SplitSnapshot     string
+	IgnoresNewColumns bool
 	// Container names the container in every message.
 	Container string
 	// Plugins are the slot's reader and writer.

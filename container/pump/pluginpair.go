@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/plugins"
@@ -121,6 +122,28 @@ func (e *PluginPair) Attached() string {
 		return e.snapshot.Token
 	}
 	return ""
+}
+
+// KeepsView reports whether the reader has kept the view of its last split for a further one.
+func (e *PluginPair) KeepsView() bool {
+	database := abilities.OfReader(e.reader).SQL
+	return database != nil && database.Shared().KeepsView()
+}
+
+// endViewDeadline is how long a source may take to end a transaction that has only read.
+const endViewDeadline = 5 * time.Second
+
+// EndView ends such a view. The error is for the log.
+func (e *PluginPair) EndView(ctx context.Context) error {
+	if !e.KeepsView() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, endViewDeadline)
+	defer cancel()
+	if err := guard(func() error { return abilities.OfReader(e.reader).SQL.Shared().EndView(ctx) }); err != nil {
+		return errors.Join(err, e.DropReader())
+	}
+	return nil
 }
 
 func tokenOf(s *plugins.Snapshot) string {

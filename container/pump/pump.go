@@ -33,7 +33,8 @@ type pump struct {
 	lastHeard atomic.Int64  // since start, in ns
 	reportNow chan struct{} // asks the reporter to report at once; room for one
 
-	snapshot      string // token of the snapshot that the task is read in; empty for none
+	snapshot      string    // token of the snapshot that the task is read in; empty for none
+	loop          *readLoop // of the present cycle
 	writer        *abilities.Writer
 	from          plugins.Position // after the newest sealed unit
 	sequence      int              // of the unit being moved
@@ -94,7 +95,7 @@ func Run(ctx context.Context, o Options) umbilical.AttemptEnd {
 	helpers.Wait()
 	last := p.makeReport()
 	ending.Sender, ending.Dirty, ending.Sample, ending.Constraint = last.Sender, last.Dirty, last.Sample, last.Constraint
-	ending.Discarded, ending.Read = p.discarded, last.Read
+	ending.Discarded, ending.Read, ending.KeepsView = p.discarded, last.Read, o.Plugins.KeepsView()
 	ending.ReaderWait, ending.WriterWait, ending.LimitWait = last.ReaderWait, last.WriterWait, last.LimitWait
 	return ending
 }
@@ -134,6 +135,7 @@ func (p *pump) cycle(ctx context.Context) error {
 	p.watchdog.progress(&p.watchdog.reader)
 	p.watchdog.progress(&p.watchdog.writer)
 	loop := newReadLoop(&p.o, &p.waits, &p.progress, p.watchdog)
+	p.loop = loop
 	work, abort := context.WithCancelCause(ctx)
 	over := make(chan struct{}) // closed when no call is under way
 	var watching sync.WaitGroup

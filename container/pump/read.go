@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync/atomic"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -30,6 +32,8 @@ type readLoop struct {
 	free chan *plugins.Batch
 	full chan *plugins.Batch
 	err  error // why reading ended; errEnd at the end of the split
+
+	sighting atomic.Pointer[sqlread.Sighting] // nil unless an SQL reader has delivered something
 
 	ended bool // full is closed, and err has the reason; only the writing side uses it
 
@@ -96,6 +100,7 @@ func (loop *readLoop) readFrom(ctx context.Context, at *plugins.Position) error 
 	known := abilities.OfReader(reader)
 	if known.SQL != nil {
 		known.SQL.Shared().UseSplitSnapshot(loop.o.SplitSnapshot)
+		known.SQL.Shared().IgnoreNewColumns(loop.o.IgnoresNewColumns)
 	}
 	split := loop.o.Task.Split
 	loop.watchdog.reader.setCloser(reader.Close)
@@ -111,7 +116,11 @@ func (loop *readLoop) readFrom(ctx context.Context, at *plugins.Position) error 
 		if err != nil {
 			return err
 		}
-		if err := loop.fill(ctx, reader, b); err != nil {
+		err = loop.fill(ctx, reader, b)
+		if known.SQL != nil && (err == nil || err == errEnd) {
+			loop.see(known.SQL.Shared().Sighting())
+		}
+		if err != nil {
 			loop.idle = append(loop.idle, b)
 			return err
 		}
@@ -119,6 +128,23 @@ func (loop *readLoop) readFrom(ctx context.Context, at *plugins.Position) error 
 		loop.send(b)
 		loop.progress.measure(known)
 	}
+}
+
+// see notes the moment of the rows that were just read.
+func (loop *readLoop) see(rows sqlread.Sighting) {
+	if earlier := loop.sighting.Load(); earlier == nil {
+		loop.sighting.Store(new(rows))
+	} else if *earlier != rows {
+		loop.sighting.Store(new(earlier.Then(rows)))
+	}
+}
+
+// moment returns the plugins.Unit.Snapshot of all rows so far. Any goroutine may call it.
+func (loop *readLoop) moment() string {
+	if s := loop.sighting.Load(); s != nil {
+		return s.String()
+	}
+	return ""
 }
 
 // fill reads one batch, then waits as long as the speed limit requires.

@@ -1,6 +1,7 @@
 package pump
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,7 +26,7 @@ func (p *pump) seal(ctx context.Context, last bool) error {
 	}
 	p.unsealedDirty = name
 	u := plugins.Unit{Sequence: p.sequence, Position: p.unit.position, Last: last,
-		Counters: p.unit.counters, Hash: p.unit.hash, DirtyFile: name, Snapshot: p.snapshot,
+		Counters: p.unit.counters, Hash: p.unit.hash, DirtyFile: name, Snapshot: cmp.Or(p.snapshot, p.loop.moment()),
 		Notes: p.unit.notes}
 	if !u.Counters.Conserved() {
 		return bugf("seal unit %d of %s: %+v: the numbers of rows do not add up", u.Sequence, p.o.Task.Split, u.Counters)

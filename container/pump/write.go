@@ -70,6 +70,9 @@ func (p *pump) write(ctx context.Context, loop *readLoop) error {
 func (p *pump) idle(ctx context.Context, loop *readLoop) error {
 	switch {
 	case loop.ended && loop.err != errEnd:
+		if p.mustKeepUnit(loop.err) {
+			return errors.Join(p.seal(ctx, false), loop.err)
+		}
 		return loop.err
 	case loop.ended:
 		if err := p.seal(ctx, true); err != nil {
@@ -80,6 +83,12 @@ func (p *pump) idle(ctx context.Context, loop *readLoop) error {
 		return p.seal(ctx, false)
 	}
 	return nil
+}
+
+// mustKeepUnit reports whether the target shows the rows of a split that has lost its moment. The next attempt would double them.
+func (p *pump) mustKeepUnit(err error) bool {
+	return p.snapshot == "" && plugins.ReasonOf(err) == plugins.ReasonSnapshotLost && p.unit.counters.RowsRead > 0 && p.unit.position != "" &&
+		plugins.DeliveryOf(p.writer).Visible == plugins.VisibleAtWrite
 }
 
 // next waits for the next batch. It returns nil when there is something else to do. While the

@@ -22,7 +22,7 @@ type nativeSetting struct {
 	UnitInterval *jsonconfig.Duration `json:"unitInterval" level:"advanced" doc:"A unit is also sealed at this age. At least 1s."`
 	MaxRowBytes  *int                 `json:"maxRowBytes" level:"advanced" range:"1024,1073741824" doc:"The size of the largest row in bytes. Larger rows are dirty."`
 	Verify       *job.Verify          `json:"verify" values:"off,count,checksum" doc:"count compares the numbers of rows. checksum also reads the target back and compares it."`
-	Consistency  *plugins.Consistency `json:"consistency" values:"split,snapshot,none" doc:"split reads each split as of its own moment, snapshot all splits as of one moment, and none each query as of its own."`
+	Consistency  *plugins.Consistency `json:"consistency" values:"auto,split,snapshot,none" doc:"auto reads each table as of one moment, and all tables as of the same one if that needs no lock. snapshot insists on that. split and none give the moment up for speed."`
 	OnLoss       *job.SnapshotLoss    `json:"onSnapshotLoss" level:"advanced" values:"fail,degrade" doc:"What happens when the snapshot is lost: the run fails, or reads the rest with the consistency split."`
 	OnTableError *job.TableError      `json:"onTableError" level:"advanced" values:"continue,stop" default:"continue" doc:"What a job with many tables does when one has failed: it moves the others, or begins no further one."`
 	NewFiles     *bool                `json:"newFiles" level:"advanced" doc:"Reads only the files that the target has not got. Its ledger lists the loaded ones."`

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqlsum"
 	"github.com/weft-hadoop/weft/internal/support/slowway"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -131,7 +132,7 @@ func (p *Planner) compareChecksums(ctx context.Context, reader plugins.Reader, s
 		return err
 	}
 	source.Setup.Log.Info("the servers compare checksums of key ranges")
-	found, err := c.Differences(ctx)
+	found, err := p.differencesInSnapshot(ctx, c, source)
 	if err != nil {
 		return err
 	}
@@ -155,4 +156,22 @@ func (p *Planner) compareChecksums(ctx context.Context, reader plugins.Reader, s
 	plan.UnreadRows = found.EqualRows
 	plan.Sync, err = json.Marshal(p.plan)
 	return err
+}
+
+// differencesInSnapshot compares the checksums in the snapshot of the run, if there is one that shows the table. The
+// table must still be in it afterwards, because it looks empty there after a TRUNCATE.
+func (p *Planner) differencesInSnapshot(ctx context.Context, c *sqlsum.Comparison, source *sqlread.Reader) (sqlsum.Differences, error) {
+	moment := sqlread.Moment(p.o.Spec.SnapshotOfRun(ctx))
+	if moment == "" {
+		return c.Differences(ctx)
+	}
+	if source.CanJoin(ctx, moment, sqlread.Split{}) {
+		source.PreferSnapshotOfRun(string(moment))
+		found, err := c.Differences(ctx)
+		if source.PreferSnapshotOfRun(""); source.CanJoin(ctx, moment, sqlread.Split{}) {
+			return found, err
+		}
+	}
+	weaker.Report(source.Setup.Log, weaker.TablesApart)
+	return c.Differences(ctx)
 }

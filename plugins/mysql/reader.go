@@ -35,6 +35,7 @@ type Reader struct {
 	inResult      bool           // rows of the current result are still to come
 	inTransaction bool           // a transaction holds the view of the split
 	unusable      bool           // bulk is unusable
+	hasNoViews    bool           // the server has refused to begin one
 	snapshot      *snapshotState // the view of the whole run; nil for none
 	lockConn      *bulkConn      // what Acquire holds
 	constants     []sqlread.Constant
@@ -79,7 +80,7 @@ func (r *Reader) zeroPolicyOf(column string) zeroPolicy {
 // BeginSplit implements sqlread.RowSource. The connection of the previous split is used again if that
 // split was read to its end.
 func (r *Reader) BeginSplit(ctx context.Context, s sqlread.Split) error {
-	if r.inTransaction { // the previous split was left in its middle
+	if r.inTransaction && !r.ContinuesView() { // the previous split was left in its middle
 		r.closeBulk()
 	}
 	return r.noteFailure(ctx, r.begin(ctx, s))

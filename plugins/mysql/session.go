@@ -2,6 +2,7 @@ package mysql
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -40,16 +41,26 @@ func (r *Reader) beginTransaction(ctx context.Context, split sqlread.Split) erro
 	switch {
 	case r.snapshot != nil:
 		return nil
+	case r.ContinuesView() && !r.inTransaction:
+		return &plugins.Error{Class: plugins.Transient, Err: errors.New("the connection with the view of the table is gone")}
 	case !split.Ordered:
-		if err := r.allowSlowClient(ctx, r.bulk); err != nil || r.notedView == nil {
+		if err := r.allowSlowClient(ctx, r.bulk); err != nil {
 			return err
 		}
-		return r.noteView(ctx)
+		if r.notedView != nil {
+			return r.noteView(ctx)
+		}
+		if !r.NeedsView() {
+			return nil
+		}
 	case r.Setup.Consistency == plugins.ConsistencyNone:
 		return nil
 	}
+	if r.ContinuesView() {
+		return nil
+	}
 	err := r.bulk.exec(ctx, startSnapshot)
-	if serverErrorOf(err) != nil {
+	if r.hasNoViews = serverErrorOf(err) != nil; r.hasNoViews {
 		r.Setup.Log.Debug("no view of a split that outlives a query", "server", r.address(r.bulkEndpoint), "err", err)
 		return nil
 	}

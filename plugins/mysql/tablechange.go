@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"hash/fnv"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
@@ -21,6 +22,11 @@ func (r *Reader) tableVersion(ctx context.Context, s sqlread.Split) (string, err
 	defs, err := r.definitions(ctx, r.Job.Statement(sqlread.Split{Endpoint: s.Endpoint, Table: s.Table}, nil, nil))
 	if err != nil {
 		return "", err
+	}
+	if r.IgnoresNewColumns() && r.Job.Column.All() && fingerprint(defs) != s.TableVersion {
+		defs = slices.DeleteFunc(defs, func(d columnDefinition) bool {
+			return !slices.ContainsFunc(r.Setup.Columns, func(c plugins.Column) bool { return c.Name == d.name })
+		})
 	}
 	return fingerprint(defs), nil
 }

@@ -112,10 +112,10 @@ func (r *reader) RecordVersion(ctx context.Context, whole *sqlread.Split) error 
 // BeginSplit implements sqlread.RowSource.
 func (r *reader) BeginSplit(ctx context.Context, s sqlread.Split) error {
 	s.TableVersion = "" // StartQuery compares it
-	if err := r.Reader.BeginSplit(ctx, s); err != nil || r.scn == "" {
+	if err := r.Reader.BeginSplit(ctx, s); err != nil || r.splitSCN() == "" {
 		return err
 	}
-	r.Select().From = r.asOf(s, r.scn)
+	r.Select().From = r.asOf(s, r.splitSCN())
 	return nil
 }
 
@@ -123,7 +123,11 @@ func (r *reader) BeginSplit(ctx context.Context, s sqlread.Split) error {
 // does so after the cursor is open: Oracle itself reports a later move.
 func (r *reader) StartQuery(ctx context.Context, s sqlread.Split, after sqlread.Tuple, rows int) error {
 	r.Select().Where = r.condition(s, after)
-	if err := r.Reader.StartQuery(ctx, s, after, rows); err != nil || len(s.Key) == 0 || s.Key[0].Name != rowid {
+	err := r.Reader.StartQuery(ctx, s, after, rows)
+	if err != nil && r.SplitSnapshot() != "" && ctx.Err() == nil && classify(err).Class != plugins.Transient {
+		return sqlread.RefuseMoment(err) // the query may work without AS OF
+	}
+	if err != nil || len(s.Key) == 0 || s.Key[0].Name != rowid {
 		return err
 	}
 	planned := s.TableVersion

@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -13,7 +14,11 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var _ plugins.Snapshotter = (*reader)(nil)
+var (
+	_ plugins.Snapshotter         = (*reader)(nil)
+	_ sqlread.SplitSnapshotHolder = (*reader)(nil)
+	_ sqlread.SnapshotExpirer     = (*reader)(nil)
+)
 
 // asOf returns what stands behind FROM to read a split at an SCN.
 func (r *reader) asOf(s sqlread.Split, scn string) string {
@@ -35,6 +40,25 @@ func (r *reader) Acquire(ctx context.Context) (plugins.Snapshot, error) {
 	}
 	return plugins.Snapshot{Token: scn + " " + rand.Text(), Point: "SCN " + scn, Late: true}, nil
 }
+
+// ExportForSplits implements sqlread.SplitSnapshotHolder with the present SCN, if the account may read as of it.
+func (r *reader) ExportForSplits(ctx context.Context, _ int) (string, error) {
+	defer r.Disconnect() // an SCN needs no session
+	scn, err := r.currentSCN(ctx)
+	if err == nil {
+		err = r.tryFlashback(ctx, scn)
+	}
+	if err != nil {
+		return "", err
+	}
+	return scn, nil
+}
+
+// SnapshotsExpire implements sqlread.SnapshotExpirer. Oracle reuses its undo after UNDO_RETENTION.
+func (r *reader) SnapshotsExpire() {}
+
+// splitSCN returns the SCN as of which the splits are read; "" for none.
+func (r *reader) splitSCN() string { return cmp.Or(r.scn, r.SplitSnapshot()) }
 
 func (r *reader) currentSCN(ctx context.Context) (string, error) {
 	if len(r.Job.Endpoints) > 1 {
@@ -88,7 +112,7 @@ func (r *reader) Release(context.Context) error { return nil }
 
 // WrapError implements sqlread.Querier. A snapshot is lost when Oracle has reused its undo.
 func (r *reader) WrapError(op string, err error) error {
-	if r.scn != "" && hasCode(err, oraTooOld, oraRedefined, oraNoSnapshot, oraBadSCN) {
+	if r.splitSCN() != "" && hasCode(err, oraTooOld, oraRedefined, oraNoSnapshot, oraBadSCN) {
 		return &plugins.Error{Class: plugins.Lost, Reason: plugins.ReasonSnapshotLost, Op: op, Err: err,
 			Hint: "UNDO_RETENTION must be longer than the run, and the table must not be altered"}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlsum"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -119,7 +120,11 @@ func (r *Reader) QueryChecksums(ctx context.Context, query string) ([][]*string,
 	if err != nil {
 		return nil, err
 	}
-	return s.query(ctx, readOnly+rangeScan+query)
+	join := ""
+	if id, _, isShared := strings.Cut(r.SplitSnapshot(), "@"); isShared {
+		join = "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION SNAPSHOT " + sqltext.QuoteText(id) + "; "
+	}
+	return s.query(ctx, join+readOnly+rangeScan+query)
 }
 
 // rangeScan keeps the server from scanning or sorting the table for a range, even with old statistics.

@@ -76,7 +76,7 @@ func (r *Reader) specialOf(column string) specialPolicy {
 // BeginSplit implements sqlread.RowSource. It opens the split's view and chooses the decoders. It reuses the
 // connection if the previous split was read completely.
 func (r *Reader) BeginSplit(ctx context.Context, split sqlread.Split) error {
-	if r.session != nil && (r.session.in.busy || r.inSplitTx || r.inPageTx) {
+	if r.session != nil && !r.ContinuesView() && (r.session.in.busy || r.inSplitTx || r.inPageTx) {
 		r.disconnect(r.endpoint)
 	}
 	s, err := r.connect(ctx, split.Endpoint)
@@ -137,6 +137,9 @@ func (r *Reader) StartQuery(ctx context.Context, s sqlread.Split, after sqlread.
 // beginSplitTx begins the transaction that gives all pages of a split one view. A single statement or
 // an attached reader needs none.
 func (r *Reader) beginSplitTx(ctx context.Context, split sqlread.Split) error {
+	if r.ContinuesView() {
+		return r.checkKeptView(ctx, split)
+	}
 	r.inSplitTx = false
 	if r.notedView != nil {
 		r.notedView.Store("")
@@ -148,11 +151,9 @@ func (r *Reader) beginSplitTx(ctx context.Context, split sqlread.Split) error {
 		return r.noteView(ctx, split)
 	}
 	if r.SplitSnapshot() != "" {
-		if hasJoined, err := r.joinSplitSnapshot(ctx, split); hasJoined || err != nil {
-			return err
-		}
+		return r.joinSplitSnapshot(ctx, split)
 	}
-	if !split.Ordered {
+	if !split.Ordered && !r.NeedsView() {
 		return nil
 	}
 	var err error

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
@@ -75,7 +76,7 @@ func (r *Reader) lockRestSQL(split sqlread.Split) string {
 // snapshotTries is how often a split takes a new snapshot, because its table has changed just before it was locked.
 const snapshotTries = 5
 
-// beginOwnSnapshot begins the transaction of a split that is read in pages. If it cannot lock all tables before the
+// beginOwnSnapshot begins the transaction of a split that is read in pages, or whose view is kept. If it cannot lock all tables before the
 // snapshot, it compares them with the snapshot afterwards.
 func (r *Reader) beginOwnSnapshot(ctx context.Context, split sqlread.Split) error {
 	hasUnlocked := "false"
@@ -87,7 +88,7 @@ func (r *Reader) beginOwnSnapshot(ctx context.Context, split sqlread.Split) erro
 		hasUnlocked = r.hasPartsSQL(split)
 	}
 	for try := 1; ; try++ {
-		mustCompare, err := r.beginLocked(ctx, split, beginSnapshot, "; "+withoutJIT+"SELECT "+hasUnlocked+", "+indexScanSettings)
+		mustCompare, err := r.beginLocked(ctx, split, beginSnapshot, "; "+withoutJIT+"SELECT "+hasUnlocked+pick.If(split.Ordered, ", "+indexScanSettings, ""))
 		if err != nil || mustCompare != "t" && !r.cannotLock {
 			return err
 		}
@@ -122,6 +123,17 @@ const renamedSQL = ` UNION ALL SELECT attrelid::regclass FROM pg_attribute JOIN 
 WHERE attrelid = %s AND attnum > 0 AND NOT attisdropped
 	AND (pg_identify_object('pg_class'::regclass, attrelid, attnum)).identity IS DISTINCT FROM format('%%I.%%I.%%I', nspname, relname, attname)`
 
+// newColumnSQL finds a table if the split reads a column that it has got since the snapshot, and that would be NULL there.
+func (r *Reader) newColumnSQL(split sqlread.Split, table string) string {
+	var names []string
+	for _, name := range r.Job.Origins(split, r.Setup.Columns) {
+		if name != "" {
+			names = append(names, sqltext.QuoteText(name))
+		}
+	}
+	return " UNION ALL SELECT " + table + " WHERE NOT ARRAY[" + strings.Join(names, ", ") + "]::name[] <@ ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = " + table + ")"
+}
+
 // lockedSQL finds a table that this session has locked, and that has got new files since the snapshot. %t says whether a table
 // counts that was created since.
 const lockedSQL = `SELECT id::regclass FROM (SELECT relation AS id FROM pg_locks WHERE pid = pg_backend_pid() AND relation >= 16384 OFFSET 0) own
@@ -148,6 +160,7 @@ func (r *Reader) findAltered(ctx context.Context, split sqlread.Split, countsNew
 		table := regclass(r.Job.Endpoints[split.Endpoint].Tables[split.Table])
 		ofTable = fmt.Sprintf(rewrittenSQL, table, pick.If(r.Job.Only, " AND false", ""))
 		ofTable += pick.If(isRelative, "", fmt.Sprintf(renamedSQL, table))
+		ofTable += pick.If(countsNew && r.SplitSnapshot() != "", r.newColumnSQL(split, table), "")
 		readsOthers += pick.If(r.mayHaveSubquery(), "", " AND "+r.hasPartsSQL(split))
 	}
 	row, err := sqlconn.FirstRow(r.session.query(ctx, r.touchSQL(split)+"; SELECT ("+ofTable+" LIMIT 1), "+readsOthers))

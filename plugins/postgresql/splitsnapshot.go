@@ -9,10 +9,13 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/pick"
-	"github.com/weft-hadoop/weft/internal/support/weaker"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
-var _ sqlread.SplitSnapshotHolder = (*Reader)(nil)
+var (
+	_ sqlread.SplitSnapshotHolder = (*Reader)(nil)
+	_ sqlread.Stamper             = (*Reader)(nil)
+)
 
 // obstacleSQL says why an open snapshot could stop a run. A standby cancels it, and its session may be the one that a slot
 // needs. The arguments are the process id that the client was told, and the connections that the run may need.
@@ -38,31 +41,46 @@ func (r *Reader) ExportForSplits(ctx context.Context, slots int) (string, error)
 	var why, token string
 	sqlconn.Scan(row, &why, &token)
 	if why != "" {
-		return "", errors.New(why)
+		return "", sqlconn.Fatal("", plugins.ReasonConfig, "", "%s", why)
 	}
 	return token, nil
 }
 
-// joinSplitSnapshot begins the transaction of a split in the snapshot of its table. If that has ended, or may lack rows of
-// the table, it warns and leaves no transaction open.
-func (r *Reader) joinSplitSnapshot(ctx context.Context, split sqlread.Split) (hasJoined bool, _ error) {
+// joinSplitSnapshot begins the transaction of a split in the shared snapshot. If that has ended, or may lack rows of
+// the table, it leaves no transaction open.
+func (r *Reader) joinSplitSnapshot(ctx context.Context, split sqlread.Split) error {
 	r.inSplitTx = true
 	err := r.session.importSnapshot(ctx, r.SplitSnapshot(), pick.If(split.Ordered, "; "+forceIndexScan, ""))
 	var altered string
 	if err == nil {
 		altered, err = r.findAltered(ctx, split, true)
 	}
-	if err == nil && altered == "" {
-		return true, nil
-	}
-	if err != nil && !isRefusedSnapshot(err) {
-		return false, err
+	if altered == "" && !isRefusedSnapshot(err) {
+		return err
 	}
 	if _, ended := r.session.query(ctx, "ROLLBACK"); ended != nil {
-		return false, cmp.Or(err, ended)
+		return cmp.Or(err, ended)
 	}
 	r.inSplitTx = false
-	r.Setup.Log.Info("the split takes its own snapshot", "altered", altered, "err", err)
-	weaker.Warn(r.Setup.Log, weaker.Moments)
-	return false, nil
+	return sqlread.RefuseMoment(cmp.Or(err, fmt.Errorf("table %s was truncated, rewritten or altered since", altered)))
+}
+
+// Stamp implements sqlread.Stamper. The statistics of PostgreSQL come too late to prove that a table has not changed.
+func (r *Reader) Stamp(context.Context, sqlread.Split) (sqlread.Stamp, error) {
+	return sqlread.Stamp{HasViews: true}, nil
+}
+
+// checkKeptView checks the partitions of a further increment, which the first split of the view has not locked.
+func (r *Reader) checkKeptView(ctx context.Context, split sqlread.Split) error {
+	if !r.inSplitTx {
+		return &plugins.Error{Class: plugins.Transient, Err: errors.New("the connection with the view of the table is gone")}
+	}
+	if split.Increment == nil || r.session.flavor.IsRelative() {
+		return nil
+	}
+	altered, err := r.findAltered(ctx, split, true)
+	if altered != "" {
+		return &plugins.Error{Class: plugins.Transient, Err: fmt.Errorf("table %s was truncated or altered after the view had begun", altered)}
+	}
+	return err
 }

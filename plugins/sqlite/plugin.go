@@ -47,7 +47,7 @@ var system = &sqldriver.System{
 			IsCommitUnknown: func(err error) bool { return primaryCode(err) == codeDisk }},
 	},
 	Open: open, DescribeServer: describeServer, QueryColumns: queryColumns, ListTables: listTables, ListSchema: listSchema, DescribeTable: describeTable, DefineTable: defineTable, SelectExpression: selectExpression,
-	MayKeepView: hasWriteAheadLog, Reinterpret: reinterpret, HasLocalTimes: hasLocalTimes, NewSender: newSender, CreateLike: createLike, RefuseStaging: refuseStaging, ReplacesByEveryKey: true,
+	MayKeepView: hasWriteAheadLog, Stamp: stampOf, HasWaitingWriter: hasWaitingWriter, Reinterpret: reinterpret, HasLocalTimes: hasLocalTimes, NewSender: newSender, CreateLike: createLike, RefuseStaging: refuseStaging, ReplacesByEveryKey: true,
 }
 
 // lockWait is how long a statement waits for the file's lock, in milliseconds.

@@ -44,14 +44,14 @@ const batchRows = 4096
 func newSystem(o ReadOptions) *sqldriver.System {
 	s := &sqldriver.System{
 		URLs: urls, Parameters: parameters, SQL: dialect, Writes: writes,
-		Begin: beginTransaction, BeginSnapshot: beginSnapshot, EndSnapshot: "IF @@TRANCOUNT > 0 ROLLBACK TRANSACTION",
+		Begin: beginTransaction, BeginSnapshot: beginSnapshot, EndSnapshot: "IF @@TRANCOUNT > 0 ROLLBACK TRANSACTION", Stamp: stampOf,
 		Open: o.open, OpenKey: fmt.Sprintf("%+v", o), DescribeServer: describeServer, QueryColumns: describeResult, ListTables: listTables, ListSchema: listSchema, TargetNames: targetNames, DescribeTable: describeTable, DefineTable: defineTable, SelectExpression: selectExpression,
 		NewSender: newSender, ReadOnly: isReadOnly, CheckPrivileges: checkPermissions,
 		Respell: timeAsText, Reinterpret: explainSeventhDigit,
 		Extend: func(r *sqldriver.Reader) sqldriver.ExtendedReader { return &reader{Reader: r, options: o} },
 	}
 	if o.WithNoLock {
-		s.BeginSnapshot = ""
+		s.BeginSnapshot, s.Stamp = "", nil
 	}
 	return s
 }

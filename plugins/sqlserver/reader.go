@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
@@ -21,6 +22,12 @@ const (
 	// memory-optimized tables refuse it.
 	beginSnapshot = "IF EXISTS (" + allowsSnapshot + ") SET TRANSACTION ISOLATION LEVEL SNAPSHOT; IF EXISTS (" + allowsSnapshot + ") BEGIN TRANSACTION"
 )
+
+// stampOf is that of sqldriver.System. The server tells no account without privileges whether a table has changed.
+func stampOf(ctx context.Context, query sqldriver.QueryFunc, _ sqlconn.Target) (sqlread.Stamp, error) {
+	rows, err := query(ctx, allowsSnapshot)
+	return sqlread.Stamp{HasViews: len(rows) > 0}, err
+}
 
 // reader adds what is special about SQL Server to the shared reader.
 type reader struct {

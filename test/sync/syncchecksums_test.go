@@ -146,7 +146,7 @@ func TestChecksumsKeepTheForeignKeysOfABusySource(t *testing.T) {
 			}
 		}
 	})
-	syncSays(source, target, append(flags, "--slots=1"), 0, usesChecksums)
+	syncSays(source, target, append(flags, "--slots=1", "--setting=consistency=split"), 0, usesChecksums) // the tables share no snapshot
 	target.Expect("SELECT parent FROM child WHERE id = 5", "9000")
 	source.Equals(target, summedRows)
 }

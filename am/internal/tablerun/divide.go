@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -63,7 +64,7 @@ func (r *Run) mayDivide() bool {
 
 // withDivider calls ask with a new reader, if that is a plugins.Divider. No error and no panic ends the run, because
 // the split can continue undivided.
-func (r *Run) withDivider(ctx context.Context, ask func(plugins.Divider) error) {
+func (r *Run) withDivider(ctx context.Context, ask func(plugins.Reader, plugins.Divider) error) {
 	var err error
 	defer func() {
 		if value := recover(); value != nil {
@@ -79,20 +80,27 @@ func (r *Run) withDivider(ctx context.Context, ask func(plugins.Divider) error) 
 	}
 	defer func() { err = errors.Join(err, reader.Close()) }()
 	if divider := abilities.OfReader(reader).Divider; divider != nil {
-		err = ask(divider)
+		err = ask(reader, divider)
 	}
 }
 
 // estimate asks the source for the rest of some splits, in the background. After an error the others count as 0.
+// So does a split whose parts would lose its moment.
 func (r *Run) estimate(ctx context.Context, e sched.Estimate) {
 	splits := make([]plugins.Split, len(e.Splits))
+	dividable := map[int]sqlread.Moment{} // by the index in splits
 	for i, rest := range e.Splits {
-		splits[i] = r.splitOf(rest.Split)
+		if splits[i] = r.splitOf(rest.Split); r.moments.allowsParts(splits[i]) {
+			dividable[i] = r.moments.of(splits[i])
+		}
 	}
 	r.goroutines.Go(func() {
-		r.withDivider(ctx, func(source plugins.Divider) error {
+		r.withDivider(ctx, func(reader plugins.Reader, source plugins.Divider) error {
 			for i, rest := range e.Splits {
 				err := retry.Call(ctx, estimateDeadline, "estimate the rest of a split", func(ctx context.Context) error {
+					if moment, ok := dividable[i]; !ok || !mayCut(ctx, reader, splits[i], moment) {
+						return nil
+					}
 					rows, err := source.RowsAfter(ctx, splits[i], rest.At, rest.Read)
 					if err == nil {
 						e.Splits[i].Rows = rows
@@ -114,7 +122,7 @@ func (r *Run) divide(ctx context.Context, e sched.Divide) {
 	split := r.splitOf(e.Split)
 	r.goroutines.Go(func() {
 		cut := sched.Cut{Split: e.Split}
-		r.withDivider(ctx, func(source plugins.Divider) error {
+		r.withDivider(ctx, func(_ plugins.Reader, source plugins.Divider) error {
 			return retry.Call(ctx, divideDeadline, "divide a split", func(ctx context.Context) error {
 				parts, err := source.Divide(ctx, split, e.At, e.Parts)
 				if err != nil || len(parts) < 2 {

@@ -137,6 +137,7 @@ func (r *Run) isAsKept(ctx context.Context, target *Target, kept keptPlan) (_ bo
 		return false, err
 	}
 	source := abilities.OfReader(reader).SQL // only such a reader has a state
+	source.Shared().PreferSnapshotOfRun(r.Spec.SnapshotOfRun(ctx))
 	if isSame, err := source.Shared().HasRows(ctx, kept.Rows.Source); err != nil || !isSame {
 		return false, err
 	}

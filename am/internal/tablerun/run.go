@@ -100,12 +100,15 @@ type Run struct {
 	isResumed    bool                 // an earlier master has prepared the target for this plan
 	// snapshotHolder is nil unless the splits of the table share a snapshot of their own.
 	snapshotHolder plugins.Reader
+	moments        moments // the loop owns it from then on
 
 	// stateBefore is the stateDigest from before a new plan was made. It is "" if the run has no new plan that it could keep.
 	stateBefore string
 
 	// Owned by the loop, until the machine has finished.
 	machine   *sched.Machine
+	isPlanned bool // the machine has got Planned
+	queue     queueWatch
 	divisions divisionState
 	final     *sched.Finish
 	misfits   []job.Misfit // that the attempts of this plan have met
@@ -154,7 +157,16 @@ func (r *Run) Step(ev sched.Event) []sched.Effect {
 			r.misfits = append(r.misfits, *ended.Misfit)
 		}
 	}
-	effects := r.machine.Step(time.Now(), ev)
+	if _, ok := ev.(sched.Planned); ok {
+		r.isPlanned = true
+	}
+	var effects []sched.Effect
+	if now := time.Now(); r.isPlanned {
+		effects = r.stepMoments(now, ev)
+		r.giveWay(now, ev, effects)
+	} else {
+		effects = r.machine.Step(now, ev)
+	}
 	for _, effect := range effects {
 		r.execute(r.working, effect)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -31,7 +32,13 @@ func (r *Run) findUnchanged(ctx context.Context, state *checkpoint.State) {
 	}
 	var found *tablesync.Unchanged
 	err := retry.Call(ctx, step.PlanDeadline, "compare a small table", func(ctx context.Context) (err error) {
-		found, err = r.syncRun.FindUnchanged(ctx, r.splitOf(0), r.newReader)
+		found, err = r.syncRun.FindUnchanged(ctx, r.splitOf(0), func() (plugins.Reader, error) {
+			reader, err := r.newReader()
+			if database := abilities.OfReader(reader).SQL; err == nil && database != nil {
+				database.Shared().PreferSnapshotOfRun(r.Spec.SnapshotOfRun(ctx))
+			}
+			return reader, err
+		})
 		return err
 	})
 	if err != nil {

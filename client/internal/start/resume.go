@@ -37,11 +37,11 @@ type ResumeOptions struct {
 
 // changes returns the changes of settings, or why a run on this back end cannot have them.
 func (o *ResumeOptions) changes(on operation.Backend) (c job.Changes, err error) {
-	switch known := []plugins.Consistency{"", plugins.ConsistencySnapshot, plugins.ConsistencySplit, plugins.ConsistencyNone}; {
+	switch known := []plugins.Consistency{"", plugins.ConsistencyAuto, plugins.ConsistencySnapshot, plugins.ConsistencySplit, plugins.ConsistencyNone}; {
 	case o.ErrorLimit != nil && *o.ErrorLimit < 0, o.ErrorPercentage != nil && !(*o.ErrorPercentage >= 0 && *o.ErrorPercentage <= 100):
 		err = errors.New("want an error limit of 0 or more rows, or of 0 to 100 percent")
 	case !slices.Contains(known, o.Consistency):
-		err = fmt.Errorf("consistency %s: want snapshot, split or none", o.Consistency)
+		err = fmt.Errorf("consistency %s: want auto, snapshot, split or none", o.Consistency)
 	case o.MemoryMiB < 0 || o.MemoryMiB > 0 && on == operation.Local:
 		err = errors.New("only a run on a cluster has a memory size, and it must be above 0")
 	}

@@ -153,7 +153,7 @@ func (s *Site) Defaults(dialect plugins.Dialect) job.Setting {
 	return job.Setting{
 		Channel: s.Job.Channel, UnitBytes: s.Job.UnitBytes, UnitInterval: s.Job.UnitInterval,
 		MaxRowBytes: s.Job.MaxRowBytes, Verify: s.Job.Verify, MaxAttempts: s.Job.MaxAttempts, Zone: zone, StallAfter: s.Job.StallAfter,
-		Consistency: plugins.ConsistencySplit, OnSnapshotLoss: job.LossFail,
+		Consistency: plugins.ConsistencyAuto, OnSnapshotLoss: job.LossFail,
 		YARN: s.YARN, AM: s.AM, Timeout: s.Timeout, Dirty: job.Dirty{DirtyTable: s.Dirty},
 	}
 }

@@ -236,7 +236,7 @@ func (s *Spec) newSetup(registry *plugins.Registry, run string, plan *Plan, log 
 	}
 	return plugins.Setup{Transform: steps, Run: run, Planned: plan.Created, Earlier: plan.Earlier, Job: s.Name, Channel: s.Setting.Channel, Columns: plan.Columns, Target: plan.Target, Dialect: s.Dialect,
 		Zone: zone, MaxRowBytes: max(s.Setting.MaxRowBytes, 1), Reads: s.reads(plan.StartLocation), StartLocation: plan.StartLocation, Until: plan.Limit,
-		Consistency: s.Setting.Consistency, Survey: plan.Survey, Inferred: string(plan.Inferred), Definition: plan.Definition, Table: s.TableName(), IsSmall: s.Table.isSmall(), Pool: s.Pool,
+		Consistency: s.Setting.readerConsistency(), Survey: plan.Survey, Inferred: string(plan.Inferred), Definition: plan.Definition, Table: s.TableName(), IsSmall: s.Table.isSmall(), Pool: s.Pool,
 		NextTargets:         s.NextTargets,
 		SessionZone:         s.Setting.SessionZone,
 		TakesWallClocks:     s.FrontEnd() == remedy.Sqoop,

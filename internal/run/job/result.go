@@ -60,7 +60,7 @@ type Result struct {
 	Files *FileCounts `json:"files,omitempty"`
 	// LoadedBefore is set if the run has moved nothing. The counters are then those of the earlier try.
 	LoadedBefore *EarlierLoad `json:"loaded_before,omitempty"`
-	// Consistency is the achieved level: snapshot, split or none. Snapshot is the source's name
+	// Consistency is the achieved level: auto, snapshot, split or none. Snapshot is the source's name
 	// for the point in time, if any. Degraded says why rows were read outside a requested
 	// snapshot.
 	Consistency string `json:"consistency"`

@@ -35,9 +35,9 @@ func (s *Setting) Problems() []SettingProblem {
 		list = append(list, SettingProblem{"verify", fmt.Sprintf("verify is %q: must be off, count or checksum", string(s.Verify))})
 	}
 	switch s.Consistency {
-	case plugins.ConsistencySnapshot, plugins.ConsistencySplit, plugins.ConsistencyNone:
+	case plugins.ConsistencyAuto, plugins.ConsistencySnapshot, plugins.ConsistencySplit, plugins.ConsistencyNone:
 	default:
-		list = append(list, SettingProblem{"consistency", fmt.Sprintf("consistency is %q: must be snapshot, split or none", string(s.Consistency))})
+		list = append(list, SettingProblem{"consistency", fmt.Sprintf("consistency is %q: must be auto, snapshot, split or none", string(s.Consistency))})
 	}
 	if s.OnSnapshotLoss != LossFail && s.OnSnapshotLoss != LossDegrade {
 		list = append(list, SettingProblem{"onSnapshotLoss", fmt.Sprintf("onSnapshotLoss is %q: must be fail or degrade", string(s.OnSnapshotLoss))})

@@ -1,6 +1,7 @@
 package job
 
 import (
+	"context"
 	"encoding/json"
 	"strings"
 	"time"
@@ -87,6 +88,8 @@ type Spec struct {
 	Spool changelog.Spool `json:"-"`
 	// WriterOf is that of plugins.Setup, in the job of one table.
 	WriterOf func(schema, table string) plugins.Config `json:"-"`
+	// RunSnapshot is set in the master of a run whose tables may share a snapshot by default; see SnapshotOfRun.
+	RunSnapshot func(ctx context.Context, table *Spec) string `json:"-"`
 	// NextTargets names the targets of the tables that the run plans after this one. The writer may read their definitions ahead.
 	NextTargets []string `json:"-"`
 }
@@ -129,7 +132,7 @@ type Setting struct {
 	MaxRowBytes int `json:"maxRowBytes"`
 	// Verify is off, count or checksum.
 	Verify Verify `json:"verify"`
-	// Consistency selects the state of the source that the run reads: snapshot, split or none. OnSnapshotLoss is the
+	// Consistency selects the state of the source that the run reads: auto, snapshot, split or none. OnSnapshotLoss is the
 	// reaction to a lost snapshot: fail or degrade.
 	Consistency    plugins.Consistency `json:"consistency"`
 	OnSnapshotLoss SnapshotLoss        `json:"onSnapshotLoss"`

@@ -56,6 +56,9 @@ type TaskRequest struct {
 	// Refused says why the reader could not join the snapshot that it was told to
 	// join.
 	Refused string `json:"refused,omitempty"`
+	// KeepsViewOf is the run id of the table whose view the slot has kept from its last task. Any answer but a task of
+	// that table ends the view.
+	KeepsViewOf string `json:"keeps_view_of,omitempty"`
 }
 
 // Assignment is the answer to Next.
@@ -66,8 +69,10 @@ type Assignment struct {
 	// Snapshot is the snapshot to join (Attach) or the one that the slot has joined
 	// (GoOn). It is nil if the run does not use one.
 	Snapshot *plugins.Snapshot `json:"snapshot,omitempty"`
-	// SplitSnapshot is the token of a snapshot that the task joins if it can. It is empty beside Snapshot.
+	// SplitSnapshot names the moment as of which the task reads an SQL table; see sqlread.Moment. It is empty beside Snapshot.
 	SplitSnapshot string `json:"split_snapshot,omitempty"`
+	// IgnoresNewColumns says that the run has let an ALTER pass, and goes on with the columns of its plan.
+	IgnoresNewColumns bool `json:"ignores_new_columns,omitempty"`
 	// Task is what to move; nil unless the directive is GoOn.
 	Task *job.Task `json:"task,omitempty"`
 	// Table is what the task or the snapshot belongs to, in a run with many tables; otherwise nil.
@@ -209,6 +214,8 @@ const (
 type AttemptEnd struct {
 	Sender
 	Outcome Outcome `json:"outcome"`
+	// KeepsView says that the slot has kept its view of the table; see TaskRequest.KeepsViewOf.
+	KeepsView bool `json:"keeps_view,omitempty"`
 	// Class and Reason classify the error of OutcomeFailed.
 	Class  plugins.Class  `json:"class,omitempty"`
 	Reason plugins.Reason `json:"reason,omitempty"`

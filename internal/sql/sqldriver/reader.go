@@ -185,5 +185,10 @@ func (r *Reader) BeginSplit(ctx context.Context, s sqlread.Split) error {
 	return err
 }
 
-// IdleLimit implements sqlread.Suspender.
-func (r *Reader) IdleLimit() time.Duration { return r.system.IdleLimit }
+// IdleLimit implements sqlread.Suspender. A view that blocks no writer may stay open.
+func (r *Reader) IdleLimit() time.Duration {
+	if r.HasLastingView() {
+		return 0
+	}
+	return r.system.IdleLimit
+}

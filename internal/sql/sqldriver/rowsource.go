@@ -173,7 +173,9 @@ func withTimeout(ctx context.Context, limit time.Duration, f func(context.Contex
 
 // begin connects to the server of a split, and opens a read view.
 func (s *rowSource) begin(ctx context.Context, split sqlread.Split) error {
-	if err := s.EndSplit(ctx); err != nil {
+	if s.reader.ContinuesView() {
+		s.closeResult()
+	} else if err := s.EndSplit(ctx); err != nil {
 		s.Disconnect()
 	}
 	c, err := s.connect(ctx, split.Endpoint)
@@ -181,7 +183,7 @@ func (s *rowSource) begin(ctx context.Context, split sqlread.Split) error {
 		return err
 	}
 	s.open, c.hasReadRows = c, true
-	if s.system.BeginSnapshot != "" && s.reader.Setup.Consistency != plugins.ConsistencyNone && !s.hasView {
+	if s.system.BeginSnapshot != "" && s.reader.Setup.Consistency != plugins.ConsistencyNone && !s.hasView && !s.inSnapshot {
 		if err := s.exec(ctx, s.system.BeginSnapshot); err != nil {
 			return err
 		}
@@ -260,15 +262,19 @@ func (s *rowSource) LastKey() (sqlread.Tuple, error) { return s.result.LastKey()
 
 // EndSplit implements sqlread.RowSource.
 func (s *rowSource) EndSplit(ctx context.Context) error {
-	if s.result != nil {
-		s.result.close()
-		s.result = nil
-	}
+	s.closeResult()
 	if !s.inSnapshot {
 		return nil
 	}
 	s.inSnapshot = false
 	return s.exec(ctx, s.system.EndSnapshot)
+}
+
+func (s *rowSource) closeResult() {
+	if s.result != nil {
+		s.result.close()
+		s.result = nil
+	}
 }
 
 // Suspend implements sqlread.Suspender. The view of the split ends, too.

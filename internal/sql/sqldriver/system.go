@@ -30,6 +30,9 @@ type System struct {
 	Begin, BeginSnapshot, EndSnapshot string
 	// MayKeepView, if not nil, reports whether a snapshot can stay open without stalling the writers of the database.
 	MayKeepView func(ctx context.Context, run QueryFunc) (bool, error)
+	// Stamp and HasWaitingWriter are those of a sqlread.Stamper and a sqlread.SharedFile, for a whole database. Optional.
+	Stamp            func(ctx context.Context, run QueryFunc, t sqlconn.Target) (sqlread.Stamp, error)
+	HasWaitingWriter func(t sqlconn.Target) bool
 
 	// Open returns a new pool for a server.
 	Open func(t sqlconn.Target, l sqlconn.Login, writes bool) (*sql.DB, error)

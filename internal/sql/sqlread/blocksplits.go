@@ -49,6 +49,8 @@ func (r *Reader) splitKeyedByBlocks(ctx context.Context, whole Split, t Table, c
 	}
 	if r.Setup.Consistency == plugins.ConsistencySnapshot {
 		r.blockSnapshot = SnapshotOfRun
+	} else if r.moment.IsShared() && r.CanJoin(ctx, r.moment, whole) {
+		r.blockSnapshot = r.SplitSnapshot()
 	} else if r.blockSnapshot, err = sharer.ShareSnapshot(ctx); r.blockSnapshot == "" {
 		return nil, err
 	}

@@ -20,11 +20,12 @@ type openSplit struct {
 	lastKey       Tuple // the key of the last row read, or where the split was opened
 	position      plugins.Position
 	page          page
-	inTransaction bool  // BeginSplit has opened a read view
-	isOnePage     bool  // OpenPage has opened it
-	isExhausted   bool  // all rows have come
-	err           error // what the next Read returns
-	reconnects    int   // connections lost in a row
+	inTransaction bool     // BeginSplit has opened a read view
+	isOnePage     bool     // OpenPage has opened it
+	isExhausted   bool     // all rows have come
+	err           error    // what the next Read returns
+	reconnects    int      // connections lost in a row
+	sighting      Sighting // of the rows that have come
 }
 
 // page is the result of one query. A split with positions is read in pages, so that a slow writer
@@ -104,7 +105,7 @@ func (r *Reader) requestPage(ctx context.Context) error {
 		return nil
 	}
 	if !split.inTransaction {
-		if err := r.db.BeginSplit(ctx, split.Split); err != nil {
+		if err := r.beginSplit(ctx); err != nil {
 			return err
 		}
 		split.inTransaction = true
@@ -165,6 +166,9 @@ func (r *Reader) fillFiltered(ctx context.Context, b *plugins.Batch) error {
 // fill reads rows, over as many pages as it takes, until the batch is full or the split
 // ends.
 func (r *Reader) fill(ctx context.Context, b *plugins.Batch) error {
+	if err := r.giveWayInFile(ctx); err != nil {
+		return err
+	}
 	for !b.Full() && !r.open.isExhausted {
 		err := r.requestPage(ctx)
 		if err == nil {
@@ -185,7 +189,7 @@ func (r *Reader) fillFromPage(ctx context.Context, b *plugins.Batch) error {
 	err := r.db.FetchRows(ctx, b)
 	if n := b.RowsRead() - before; n > 0 {
 		split.page.count += n
-		split.reconnects = 0
+		split.reconnects, split.sighting = 0, split.sighting.Then(r.view.Sighting)
 		if split.Ordered {
 			last, lastErr := r.db.LastKey()
 			if lastErr != nil {
@@ -203,7 +207,7 @@ func (r *Reader) fillFromPage(ctx context.Context, b *plugins.Batch) error {
 		return nil
 	}
 	split.isExhausted, split.inTransaction = true, false
-	return r.db.EndSplit(ctx)
+	return r.endSplit(ctx)
 }
 
 const maxReconnects = 6
@@ -222,6 +226,7 @@ func (r *Reader) reconnect(ctx context.Context, cause error) error {
 			return err
 		}
 		r.db.Disconnect()
+		r.view = view{}
 		split.inTransaction, split.page.isSent = false, false
 		if cause = r.requestPage(ctx); cause == nil {
 			return nil
@@ -256,7 +261,7 @@ func (r *Reader) Pause(ctx context.Context) error {
 
 // Close implements plugins.Reader. Closing the connection cancels an unfinished result.
 func (r *Reader) Close() error {
-	r.open = openSplit{}
+	r.open, r.view = openSplit{}, view{}
 	r.db.Disconnect()
 	return nil
 }

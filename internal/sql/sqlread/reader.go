@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
@@ -34,8 +35,16 @@ type Reader struct {
 	lossy *[]string
 	// prefersBlocks lets Splits cut a table with a key by the blocks of its file.
 	prefersBlocks bool
-	// Ranges of blocks must be read in blockSnapshot. Other splits join splitSnapshot if they can. Each token may be empty.
-	blockSnapshot, splitSnapshot string
+	// Ranges of blocks must be read in blockSnapshot, and other splits as of moment. Each may be empty.
+	blockSnapshot string
+	moment        Moment
+	view          view
+	// namesViews says that a slot wants Sighting. onRefusal is set if the reader can do without its moment.
+	namesViews bool
+	onRefusal  func()
+	// These are set by KeepMoments and IgnoreNewColumns.
+	keepsMoments, ignoresNewColumns bool
+	stampPatience                   time.Duration
 }
 
 var (
@@ -74,6 +83,12 @@ func (r *Reader) Explain(split plugins.Split) (string, error) {
 
 // Key is plugins.SourceInfo.Key.
 func (r *Reader) Key(split plugins.Split) []string { return r.Job.Key(split, r.Setup.Columns) }
+
+// HasPositions reports whether a split is read in the order of a key, so that it can be divided.
+func (r *Reader) HasPositions(split plugins.Split) bool {
+	s, _, err := r.Job.ParseSplit(split, "")
+	return err == nil && s.Ordered
+}
 
 // TableOf is plugins.SourceInfo.Table.
 func (r *Reader) TableOf(split plugins.Split) string {

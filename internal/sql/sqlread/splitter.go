@@ -56,7 +56,7 @@ func (r *Reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 				return nil, r.db.WrapError("describe "+r.Job.Subject(all), err)
 			}
 		}
-		list, err := r.splitSource(ctx, whole, chunks)
+		list, err := r.splitAtOneMoment(ctx, whole, chunks)
 		return list, r.db.WrapError("split "+r.Job.Subject(whole), err)
 	})
 }

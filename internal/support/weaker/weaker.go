@@ -16,6 +16,7 @@ const (
 	AtLeastOnce    Code = "at_least_once"
 	SnapshotLost   Code = "snapshot_lost"
 	Moments        Code = "moments"
+	TablesApart    Code = "tables_apart"
 	NoConsistency  Code = "no_consistency"
 	MergedKeys     Code = "merged_keys"
 	UnsearchedKeys Code = "unsearched_keys"
@@ -35,7 +36,8 @@ var messages = map[Code]string{
 	RecentRows:     "only recent rows were read, so deletes and other differences stay until a comparison",
 	AtLeastOnce:    "a fault may have doubled rows",
 	SnapshotLost:   "the snapshot was lost, so some rows were read as of a later moment",
-	Moments:        "the splits could not share one snapshot, so they may show different moments of the source",
+	Moments:        "the moment of the table was lost, so its rows may show different moments of the source",
+	TablesApart:    "the snapshot of the run was lost, so the tables may show different moments of the source",
 	NoConsistency:  "consistency is none, so each query has seen the source at its own moment",
 	MergedKeys:     "mergeDuplicateKeys keeps any one of several rows with one key",
 	UnsearchedKeys: "weft could not rule out that different rows have one key, of which the target keeps only one",

@@ -34,7 +34,7 @@ func TestSplitThatWaitsForALockSeesTheNewRows(t *testing.T) {
 						})
 					}
 				})
-				running := l.Start("copy", l.sourceURL, l.targetURL, "--where", "id > 0", "--slots", "1")
+				running := l.Start("copy", l.sourceURL, l.targetURL, "--where", "id > 0", "--slots", "1", "--setting", "consistency=split") // the split has its own snapshot
 				l.source.AwaitTrue("EXISTS (SELECT FROM pg_locks WHERE NOT granted AND relation = 't'::regclass)")
 				if err := (<-begun).Commit(); err != nil {
 					t.Fatal(err)

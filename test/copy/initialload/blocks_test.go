@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -60,8 +61,9 @@ func TestTableIsLoadedAgainWithoutItsSnapshot(t *testing.T) {
 			l := newLoad(dbrig.NewPostgres(t))
 			l.source.Exec("CREATE TABLE next AS SELECT * FROM t ORDER BY id DESC", "ALTER TABLE next ADD PRIMARY KEY (id)")
 			var once sync.Once
+			var joins atomic.Int64
 			l.toSource.BeforeRequest(func(piece []byte) {
-				if bytes.Contains(piece, []byte(joinsSnapshot)) {
+				if bytes.Contains(piece, []byte(joinsSnapshot)) && joins.Add(1) > 1 { // the plan has tried the snapshot of the run
 					once.Do(func() { l.source.Exec("DELETE FROM t WHERE id % 3 = 0", fault) })
 				}
 			})

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	differentMoments = "weaker     the splits could not share one snapshot"
+	differentMoments = "weaker     the moment of the table was lost"
 	reloadPart       = "CREATE TEMP TABLE kept AS TABLE part; TRUNCATE part; INSERT INTO part TABLE kept; DROP TABLE kept"
 	allOfPart        = "20000|20000|0"
 )
@@ -60,19 +60,19 @@ func TestSplitsShowOneMoment(t *testing.T) {
 }
 
 func TestSplitsOfAQueryShowOneMoment(t *testing.T) {
-	for name, c := range map[string]struct{ change, says string }{
-		"rows move":                 {"UPDATE t SET id = -id WHERE id > 19000", "SUCCEEDED"},
-		"the rows are loaded again": {reloadPart, differentMoments},
-		"a column is replaced":      {replaceColumn, differentMoments},
+	for name, change := range map[string]string{
+		"rows move":                 "UPDATE t SET id = -id WHERE id > 19000",
+		"the rows are loaded again": reloadPart,
+		"a column is replaced":      replaceColumn,
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newPartitionedLoad(t)
 			var hasJoined atomic.Bool
 			l.holdFirst(joinsSnapshot, func() {
 				hasJoined.Store(true)
-				l.source.Exec("DROP VIEW v", c.change)
+				l.source.Exec("DROP VIEW v", change)
 			})
-			l.Says(0, c.says, l.copyArgs("--query", "SELECT id, n FROM t", "--reader=splitPk=id")...)
+			l.keepsMoment("SUCCEEDED", l.copyArgs("--query", "SELECT id, n FROM t", "--reader=splitPk=id")...)
 			if !hasJoined.Load() {
 				t.Error("no split has joined a snapshot")
 			}
@@ -81,10 +81,11 @@ func TestSplitsOfAQueryShowOneMoment(t *testing.T) {
 	}
 }
 
-func TestUnknownFunctionWeakensTheMoment(t *testing.T) {
+func TestUnknownFunctionIsReadInOneView(t *testing.T) {
 	l := newPartitionedLoad(t).reading("t")
 	l.source.Exec("CREATE FUNCTION is_wanted(int) RETURNS boolean LANGUAGE sql AS 'SELECT true'")
-	l.Says(0, differentMoments, l.copyArgs("--where=is_wanted(id)")...)
+	l.beforeEach("TO STDOUT", transfer)
+	l.keepsMoment("splits     2", l.copyArgs("--where=is_wanted(id)")...)
 	l.target.Expect(changesOfRows, allOfPart)
 }
 
@@ -107,7 +108,7 @@ func TestSplitsGoOnWithoutTheirSnapshot(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newPartitionedLoad(t).reading("t")
 			l.holdFirst(joinsSnapshot, func() { l.source.Exec("DROP VIEW v", fault) })
-			l.Says(0, differentMoments, l.copyArgs()...)
+			l.keepsMoment("cannot join the moment", l.copyArgs()...) // no row was read before
 			l.target.Expect(changesOfRows, allOfPart)
 		})
 	}
@@ -119,15 +120,28 @@ func TestResumedSplitsTakeANewSnapshot(t *testing.T) {
 	l.Says(2, "does not exist", l.copyArgs()...)
 	l.source.Exec("ALTER TABLE away RENAME TO t")
 	joins := before(l.toSource, joinsSnapshot, nil)
-	l.Says(0, differentMoments, "resume", "first")
+	l.keepsMoment("SUCCEEDED", "resume", "first")
 	requireSome(t, joins, joinsSnapshot)
+	l.target.Expect(changesOfRows, allOfPart)
+}
+
+func TestSplitsThatLoseTheirSnapshotHalfwaySaySo(t *testing.T) {
+	l := newPartitionedLoad(t).reading("t")
+	l.toSource.LimitRate(20_000)
+	running := l.Start(l.copyArgs("--setting=unitBytes=1000")...)
+	l.target.AwaitTrue("EXISTS (SELECT FROM t)")
+	l.source.Exec(endOpenTransactions)
+	l.toSource.Cut()
+	l.toSource.LimitRate(fullRate)
+	running.Wait(t).Want(t, 0, differentMoments)
 	l.target.Expect(changesOfRows, allOfPart)
 }
 
 func TestSourceWithFewConnectionsHoldsNoSnapshot(t *testing.T) {
 	l := newPartitionedLoad(t).reading("t")
 	l.source.Exec("DO $$BEGIN EXECUTE format('ALTER DATABASE %I CONNECTION LIMIT 12', current_database()); END$$")
-	l.Start(l.copyArgs()...).Wait(t).Want(t, 0, "allows few connections", "could not share one snapshot")
+	l.beforeEach("TO STDOUT", transfer)
+	l.keepsMoment("allows few connections", l.copyArgs()...)
 	l.target.Expect(changesOfRows, allOfPart)
 }
 
