@@ -30,6 +30,9 @@ type tableStamp struct {
 // stampDelay is the second that update_time cannot resolve, and the time in which a stamped commit becomes visible.
 const stampDelay = 1100 * time.Millisecond
 
+// neverQuiet is the Wait of a table that has neither views nor a stamp, as with Aria. Only one statement reads it at one moment.
+const neverQuiet = time.Hour
+
 // Stamp implements sqlread.Stamper.
 func (r *Reader) Stamp(ctx context.Context, s sqlread.Split) (sqlread.Stamp, error) {
 	if err := r.connect(ctx, s.Endpoint); err != nil {
@@ -60,6 +63,9 @@ func (r *Reader) askStamp(ctx context.Context, s sqlread.Split) (sqlread.Stamp, 
 	t := tableStamp{row[0], row[1], row[2], row[3], row[4], row[5], row[6], row[7]}
 	stamp.HasViews = t.transactions != "NO" // a view has no engine
 	if !t.followsChanges() {
+		if !stamp.HasViews {
+			stamp.Wait = neverQuiet
+		}
 		return stamp, nil
 	}
 	if stamp.Wait = t.wait(); stamp.Wait <= 0 {

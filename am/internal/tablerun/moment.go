@@ -123,7 +123,7 @@ func (r *Run) takeStamps(ctx context.Context, source *sqlread.Reader, unread []u
 		case err != nil:
 			r.Log.Info("the source does not tell whether the table is written", "err", err)
 		case stamp == sqlread.Stamp{}: // it has no moments at all
-			m.isWatched = false
+			m.isWatched, m.stamps = false, nil
 			return
 		case stamp.Moment() != "" && m.seen[s.name] == "":
 			m.stamps[s.name] = stamp.Moment()
