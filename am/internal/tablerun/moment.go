@@ -119,6 +119,10 @@ func (r *Run) takeStamps(ctx context.Context, source *sqlread.Reader, unread []u
 			continue
 		}
 		stamp, err := source.StampOf(ctx, s.split)
+		if err != nil && ctx.Err() == nil { // one lost connection should not slow the whole table down
+			source.Plugin().Disconnect()
+			stamp, err = source.StampOf(ctx, s.split)
+		}
 		switch {
 		case err != nil:
 			r.Log.Info("the source does not tell whether the table is written", "err", err)
