@@ -28,7 +28,7 @@ var harmlessOptions = strings.Fields(strings.Join([]string{
 	continuous-compaction.* cross-partition-upsert.* data-file.external-paths data-file.external-paths.* data-file.thin-mode delete-file.*
 	deletion-vector.index-file.target-size deletion-vectors.modifiable dynamic-bucket.assigner-parallelism dynamic-partition-overwrite
 	file.block-size file.compression.per.level file.format.per.level file.suffix.include.compression file-index.* file-operation.*
-	force-lookup full-compaction.* ignore-update-before local-kv-db.* local-merge-buffer-size local-sort.* lookup.* lookup-*
+	full-compaction.* ignore-update-before local-kv-db.* local-merge-buffer-size local-sort.* lookup.* lookup-* force-lookup
 	manifest.compression manifest.delete-file-drop-stats manifest.full-compaction-threshold-size manifest.merge* manifest.target-file-size
 	manifest-sort.* overwrite-upgrade path sink.* sort-* spill-* target-file-row-num visibility-callback.* write.* write-* zorder.*
 	postpone.batch-write-* postpone.default-bucket-num postpone.target-*`,
