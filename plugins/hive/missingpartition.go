@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -38,6 +40,27 @@ func (r *reader) Partitions(ctx context.Context, columns []plugins.Column) (file
 		found.Missing = fmt.Sprintf("%s has no partition with %s", r.fullName(), r.config.PartitionFilter)
 	}
 	return found, nil
+}
+
+// refuseLostFolders refuses a partition whose folder is gone although the metastore counts rows in it. The jobs of FlinkX and
+// DataX read no rows there, as Hive does. A partition that the filter of the job leaves out does not matter.
+func (r *reader) refuseLostFolders(l *listing) error {
+	if plugins.RulesOf(r.setup.Dialect, "") != "" {
+		return nil
+	}
+	steps, _ := r.setup.Transform.(transform.Steps)
+	env := transform.Env{Zone: r.setup.Zone, Now: time.Now(), MaxRowBytes: r.setup.MaxRowBytes}
+	for _, p := range l.partitions {
+		if !p.isMissing || p.countedRows <= 0 {
+			continue
+		}
+		if own := partitionsWithValues(r.columns, l.keys, []string{p.name}); len(own.Keys) > 0 && steps.ExcludesAll(own.Keys, own.Values, env) {
+			continue
+		}
+		return r.fatal(plugins.ReasonGone, "restore the folder. If its rows are gone for good, drop the partition in Hive, or create the empty folder",
+			"the folder %s does not exist, although the metastore counts %d rows in it", p.location, p.countedRows)
+	}
+	return nil
 }
 
 // partitionsWithValues returns the values that the named partitions give to the delivered columns.

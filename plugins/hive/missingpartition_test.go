@@ -4,6 +4,7 @@ package hive
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -41,4 +42,22 @@ func TestMissingPartitionKeepsTheTarget(t *testing.T) {
 	}
 	w.query("ALTER TABLE days ADD PARTITION (dt = '2026-03-03')")
 	w.Weft(t, "copy", database+"/days", target+"0", "--replace", "--reader=partitionFilter=dt = '2026-03-03'").Want(t, 0, "0 written")
+}
+
+func TestPartitionThatHasLostItsRowsIsRefused(t *testing.T) {
+	w := newWorld(t, cluster.Hive4)
+	table := "hive://" + w.hive.MetastoreAddr + "/" + w.database + "/days"
+	for _, day := range []string{"2026-03-01", "2026-03-02"} {
+		w.Weft(t, "copy", rig.File(t, "rows.csv", "id\n1\n2\n"), table, "--partition=dt="+day).Want(t, 0)
+	}
+	read := func(flags ...string) rig.Ran {
+		return w.Weft(t, append([]string{"copy", table, filepath.Join(t.TempDir(), "out.csv")}, flags...)...)
+	}
+	lost := w.folder("days") + "/dt=2026-03-01"
+	must(t, os.RemoveAll(lost))
+	read().Want(t, 1, "dt=2026-03-01 does not exist", "counts 2 rows")
+	read("--where=dt > '2026-03-01'").Want(t, 0, "2 written")
+	read("--reader=partitionFilter=dt > '2026-03-01'").Want(t, 0, "2 written")
+	must(t, os.Mkdir(lost, 0o755))
+	read().Want(t, 0, "2 written")
 }

@@ -131,6 +131,8 @@ type listedPartition struct {
 	files          *filesource.FileList
 	// isMissing: the folder does not exist, so the partition has no rows, as in Hive.
 	isMissing bool
+	// countedRows is what the statistics of the metastore say; -1 if they are not accurate.
+	countedRows int64
 }
 
 // listedAtOnce is how many folders are listed at the same time.
@@ -142,7 +144,10 @@ func (r *reader) list(ctx context.Context) (*listing, error) {
 	if err := r.withTable(ctx, func(client *metastore.Client, t *metastore.Table) error { return r.choose(ctx, client, t, l) }); err != nil {
 		return nil, err
 	}
-	return l, r.listFiles(ctx, l)
+	if err := r.listFiles(ctx, l); err != nil {
+		return nil, err
+	}
+	return l, r.refuseLostFolders(l)
 }
 
 // listFiles finds the files of the partitions.
@@ -243,7 +248,8 @@ func (r *reader) choose(ctx context.Context, client *metastore.Client, stored *m
 				}
 				own.Reading.IsJulian = release < 3
 			}
-			l.partitions = append(l.partitions, &listedPartition{name: name, location: location, layout: intern(&l.layouts, own)})
+			l.partitions = append(l.partitions, &listedPartition{name: name, location: location, layout: intern(&l.layouts, own),
+				countedRows: metastore.StatisticsOf(partitions[name].Parameters).Rows})
 		}
 	}
 	return nil
