@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
@@ -20,8 +21,13 @@ const widePublicationQuery = `SELECT pubname FROM pg_publication p WHERE pubname
 		AND onSchema.refclassid = 'pg_namespace'::regclass AND onSchema.refobjid = (SELECT oid FROM pg_namespace WHERE nspname = %s)))
 	ORDER BY 1 LIMIT 1`
 
-// warnOfPublication is sqldb.System.WarnOfStaging. The rows in the target are right, so it refuses nothing.
-func warnOfPublication(ctx context.Context, c sqldb.Conn, target sqlconn.Table) ([]plugins.Finding, error) {
+// otherSlotQuery finds a slot that reads publications of the database, and is none of weft's. The catalog does not say which it reads.
+const otherSlotQuery = `SELECT slot_name FROM pg_replication_slots
+	WHERE database = current_database() AND plugin = 'pgoutput' AND left(slot_name, 5) <> 'weft_' ORDER BY 1 LIMIT 1`
+
+// warnOfPublication is sqldb.System.WarnOfStaging. It refuses a swap if the publication may have a subscriber, because that would
+// never get the new rows. A sync changes the target itself, so a subscriber that skips unknown tables gets all its changes.
+func warnOfPublication(ctx context.Context, c sqldb.Conn, target sqlconn.Table, isSwapped bool) ([]plugins.Finding, error) {
 	if server := flavorBehind(c); server.lacksPublications || server.IsRelative() {
 		return nil, nil
 	}
@@ -30,9 +36,18 @@ func warnOfPublication(ctx context.Context, c sqldb.Conn, target sqlconn.Table) 
 	if err != nil || len(names) == 0 {
 		return nil, wrapWriteError("look for publications", err)
 	}
+	reload := remedy.Hint("%s %s in place of %s", remedy.Append, remedy.Writer("preSql", "TRUNCATE "+target.Quoted(quotes)), remedy.Replace.Named("mode").To("staging"))
+	if isSwapped {
+		slot, err := sqlconn.FirstValue(c.Query(ctx, otherSlotQuery))
+		if err != nil {
+			return nil, wrapWriteError("look for replication slots", err)
+		}
+		if slot != "" {
+			return nil, fault.Fatal(plugins.ReasonConfig, remedy.Hint("use %s. To create the table, leave that out too", reload),
+				"publication %q has the target, and the subscriber of the slot %s would miss the rows of a table that is swapped in", names[0], slot)
+		}
+	}
 	return []plugins.Finding{plugins.Finding{Severity: plugins.Warn, Key: "table",
 		Text: fmt.Sprintf("publication %q of the target also gets the staging tables of weft: a subscriber stops at their rows, or misses them", names[0])}.
-		WithAdvice(remedy.Hint("create it anew with FOR TABLE, and add a new table after its first sync. "+
-			"For a table in that list, use weft sync, or %s %s in place of %s",
-			remedy.Append, remedy.Writer("preSql", "TRUNCATE "+target.Quoted(quotes)), remedy.Replace.Named("mode").To("staging")))}, nil
+		WithAdvice(remedy.Hint("create it anew with FOR TABLE, and add a new table after its first sync. For a table in that list, use weft sync, or %s", reload))}, nil
 }

@@ -29,8 +29,9 @@ type System struct {
 	// FindTable returns false only for a table that certainly does not exist, and does not fail for one. It is nil if the
 	// server logs no failed statements.
 	FindTable func(ctx context.Context, c Conn, t sqlconn.Table) (mayExist bool, _ error)
-	// WarnOfStaging, if not nil, says what harm a staging table beside a target does. The target may be missing.
-	WarnOfStaging func(ctx context.Context, c Conn, target sqlconn.Table) ([]plugins.Finding, error)
+	// WarnOfStaging, if not nil, says what harm a staging table beside a target does. The target may be missing. isSwapped says
+	// that the staging table takes the place of the target. The result is an error if other systems would then lose rows.
+	WarnOfStaging func(ctx context.Context, c Conn, target sqlconn.Table, isSwapped bool) ([]plugins.Finding, error)
 	// RowCount returns the number of rows of a table from the catalog. Only a database whose
 	// TableIdentity survives a TRUNCATE sets it.
 	RowCount func(ctx context.Context, c Conn, t sqlconn.Table) (int64, error)

@@ -35,7 +35,7 @@ func (w *Writer) checkStagingTable(ctx context.Context) ([]plugins.Finding, erro
 	if err != nil {
 		return nil, err
 	}
-	return w.System.WarnOfStaging(ctx, s, w.Target)
+	return w.System.WarnOfStaging(ctx, s, w.Target, !w.Config.Syncs())
 }
 
 func (w *Writer) createStaging(ctx context.Context, s sqldb.Session) error {
