@@ -12,15 +12,16 @@ import (
 // proposal is a refusal that a person can answer by setting the position.
 type proposal struct {
 	error
-	// location is where the job would continue. found is the fingerprint of the positions.
-	location, found string
+	// location is where the job would continue, and restart where it would read lost rows again. found is the fingerprint
+	// of the positions.
+	location, restart, found string
 }
 
 func (p *proposal) Unwrap() error { return p.error }
 
 // propose marks a refusal with a question whose answer lets the job continue after a location.
 func (s *search) propose(kind question.Kind, location string, refusal error) error {
-	return kind.About("", location, s.Location).Mark(&proposal{refusal, location, s.found})
+	return kind.About("", location, s.Location).Mark(&proposal{error: refusal, location: location, found: s.found})
 }
 
 // questionOfLateRows names the newest run, and not its location, which a transform may hide.
@@ -46,8 +47,8 @@ func Answer(ctx context.Context, o Options, choice question.Choice) error {
 	if p == nil || asked == nil || !choice.Covers(*asked) {
 		return fault.Fatal(plugins.ReasonPosition, "run the job again", "the position or the target has changed since the question")
 	}
-	if choice.Answer == question.Restart {
-		p.location = ""
+	if choice.Answer == question.Restart || choice.Answer == question.Reload {
+		p.location = p.restart
 	}
 	_, _, err = setPosition(ctx, o, p.location, &p.found)
 	return err

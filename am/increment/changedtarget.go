@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/question"
@@ -29,6 +30,9 @@ func (s *search) checkTarget(ctx context.Context, loads []load) error {
 		return err
 	}
 	if err := s.checkRolledBack(loads); err != nil {
+		return err
+	}
+	if err := s.checkCondition(ctx, loads); err != nil {
 		return err
 	}
 	return s.checkBypassed(ctx)
@@ -58,60 +62,27 @@ func (s *search) refuseEmptying(loads []load) error {
 		"each run empties %s, but reads only the new rows: those of earlier runs would be lost", place)
 }
 
-// checkLost objects if earlier runs have written to a table that is missing now. With requireEmptyTarget
-// it also objects to an empty target. Runs before a weft position set do not count.
-func (s *search) checkLost(ctx context.Context, loads []load) error {
-	var hadTable, hadRows bool
-	for _, l := range loads {
-		switch {
-		case l.Kind == job.SetByHand && l.selectsSame():
-			hadTable, hadRows = false, false
-		case l.hasRows() && l.Rows > 0 && l.mayOverlap():
-			hadTable, hadRows = hadTable || l.Target.Name == s.Stream.Target.Name, hadRows || l.inTarget
-		}
-	}
-	isAsInSqoop := s.Spec.FrontEnd() == remedy.Sqoop // its scripts merge the imported table into another one, and drop it
-	if !hadTable || s.Stream.Source.Reread == plugins.RereadNothing || isAsInSqoop {
+// checkCondition objects if a named position would continue with a condition that selects rows below it which the last run has
+// left out. A condition that changes only in its digits moves with the days.
+func (s *search) checkCondition(ctx context.Context, loads []load) error {
+	moves := filter(loads, func(l load) bool { return !l.KeepsPosition })
+	if s.Stream.Source.Name == "" || len(moves) == 0 || !jobledger.SharesPositions(s.Spec) {
 		return nil
 	}
-	var lost string
-	err := s.Spec.WithWriter(s.Registry, s.Run, s.Log, func(w plugins.Writer) error {
-		if finder := abilities.OfWriter(w).MissingFinder; finder != nil {
-			if name, err := finder.FindMissing(ctx); name != "" || err != nil {
-				lost = name + " is missing"
-				return err
-			}
-		}
-		info := plugins.TargetInfoOf(w)
-		if info.FindRows == nil || !hadRows || !s.Spec.Setting.RequireEmptyTarget || s.removal.Extent != "" {
-			return nil
-		}
-		isWiped, err := info.IsWiped(ctx)
-		if isWiped {
-			lost = fullName(s.Stream.Target) + " is missing or empty"
-		}
-		return err
-	})
-	if err != nil || lost == "" {
+	was, is := moves[len(moves)-1].Source, s.Stream.Source
+	isSame := withoutDigits(was.Condition) == withoutDigits(is.Condition) && job.WithoutDates(was.Filter) == job.WithoutDates(is.Filter)
+	if isSame || was.Query != is.Query {
+		return nil
+	}
+	if relation, err := s.comparer.Relate(ctx, was, "", s.Location); includes(relation) || err != nil {
 		return err
 	}
-	reload, mayRestart := s.reloadHint(loads)
-	refusal := s.object(remedy.Hint("%s. If the old rows are not needed, %s continues after them", reload, s.setCommand(s.Location)),
-		"%s, but earlier runs have written the rows up to %s there: this run would add only the newer ones", lost, s.Location)
-	if !mayRestart {
-		return s.propose(question.MissingRows, s.Location, refusal)
-	}
-	return s.propose(question.UnclearPosition, s.Location, refusal)
-}
-
-// reloadHint says how a lost target gets its rows back. A reset would also read those that are in the folders of other days.
-func (s *search) reloadHint(loads []load) (_ plugins.Advice, mayRestart bool) {
-	written := filter(loads, func(l load) bool { return l.hasRows() && l.Rows > 0 && l.mayOverlap() })
-	here := filter(written, func(l load) bool { return l.inTarget })
-	if len(here) == 0 || len(here) == len(written) || !s.namesTime(fullName(s.Stream.Target)) {
-		return remedy.Hint("%s lets the next run start from the beginning", s.resetCommand()), true
-	}
-	return remedy.Hint("a new run with %s %s reads the rows of this target again", backFill(s.Spec, here[0].From, here[len(here)-1].Until), remedy.AcceptDeleted), false
+	last := *s.Stream
+	last.Source.Condition, last.Source.Filter = was.Condition, was.Filter
+	hint := remedy.Hint("%s continues without these rows, and %s reads all rows again", s.setCommand(s.Location), s.resetCommand())
+	return s.propose(question.UnclearPosition, s.Location, s.object(hint,
+		"position %s is at %s for %s, and this run has %s: it would not get the older rows that it newly selects",
+		s.Stream.ID, s.Location, differences(&last, s.Stream), differences(s.Stream, &last)))
 }
 
 // checkBypassed objects if a run without increColumn has written to the target since the last incremental one.

@@ -47,8 +47,8 @@
 //	a later logical date has been loaded       no rows (olderday.go)
 //	otherwise                                  the rows above the position, after any back-fills there
 //
-// A run that reads the rows above the position needs a target that still fits it (changedtarget.go). Each run
-// needs a state folder that agrees with the position in the record of the target (targetposition.go).
+// A run that reads the rows above the position needs a target that still fits it (changedtarget.go, losttarget.go).
+// Each run needs a state folder that agrees with the position in the record of the target (targetposition.go).
 //
 // Rows that commit late, and rows with NULL, are read by an upsert (lookback.go, outdatedrows.go, olderrows.go). Each run
 // counts the ranges of the last runs (laterows.go). If one has grown, an append adds the rows that the target shows to be late

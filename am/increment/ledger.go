@@ -324,7 +324,7 @@ func (s *search) beginsAnew(ctx context.Context, l *ledgerPositions, head *ledge
 	}
 	isDrained := s.Stream.Source.Reread == plugins.RereadNothing || s.Spec.Writer.Has("postSql") // an empty target is usual then
 	switch {
-	case !hadRows || isDrained || l.target.AnswerIn(head, question.EmptiedTarget.About("")) != nil:
+	case !hadRows || isDrained || isDrainedBy(l.target.AnswerIn(head, question.EmptiedTarget.About(""))):
 		return false, nil
 	case !hasOtherTargets:
 		isGone, err = l.target.IsEmpty(ctx)

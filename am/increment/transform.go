@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -55,9 +56,11 @@ func withFilters(unfiltered plugins.Relation, own, other string) plugins.Relatio
 	return plugins.Unclear
 }
 
-// warnOfOtherFilter warns that a named position continues although its rows have passed another filter.
+// warnOfOtherFilter warns that a named position continues although its rows have passed a filter with another date.
+// checkCondition refuses any other change.
 func (s *search) warnOfOtherFilter(was *job.Stream) {
-	if filter := was.Source.Filter; s.Location != "" && filter != "" && filter != s.Stream.Source.Filter {
+	if filter := was.Source.Filter; s.Location != "" && filter != s.Stream.Source.Filter &&
+		job.WithoutDates(filter) == job.WithoutDates(s.Stream.Source.Filter) {
 		s.Warnings = append(s.Warnings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonPosition, Key: "transform",
 			Text: fmt.Sprintf("position %s continues, but earlier runs have kept only the rows with %s; the others are not read again", s.Stream.ID, filter)}.
 			WithAdvice(remedy.Hint("load missing rows with %s and %s", remedy.From, remedy.Until)))
@@ -92,6 +95,9 @@ func (start *StartPoint) HideRefusal(spec *job.Spec, err error) error {
 		return err
 	}
 	if job.ObstacleOf(err) == job.NewerLoad { // the refusal of an old day names only dates
+		return err
+	}
+	if q := question.Of(err); q != nil && q.Kind == question.EmptiedTarget { // refuseLoss has left the values out
 		return err
 	}
 	command := spec.Command("position show")

@@ -69,7 +69,7 @@ func (e *env) accept(ctx context.Context, run *client.Run, o client.AcceptOption
 	return e.print("the answer", map[string]any{"run_id": run.ID, "answer": o.Answer, "questions": answered}, func() string {
 		var text strings.Builder
 		for _, q := range answered {
-			fmt.Fprintf(&text, "accepted: %s%s\n", tablePrefix(q), q.EffectOf(o.Answer))
+			fmt.Fprintf(&text, "accepted: %s%s\n", tablePrefix(q), q.EffectOf(q.Current(o.Answer)))
 		}
 		if slices.ContainsFunc(answered, func(q client.Question) bool { return q.IsLocal }) {
 			text.WriteString("the answer holds only for runs with this state folder\n")

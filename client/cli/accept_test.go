@@ -367,37 +367,6 @@ func TestAcceptedFileOfAnInbox(t *testing.T) {
 	n.hasRows(n.target+"/t", 4)
 }
 
-func TestIncrementIntoAnEmptiedTargetWarnsUntilItIsDrained(t *testing.T) {
-	const warning = "has been emptied"
-	for _, mode := range []string{"--append", "--upsert"} {
-		t.Run(mode, func(t *testing.T) {
-			n := newNightShift(t)
-			n.keepsState = true
-			increment := []string{"copy", n.source + "/t", n.target + "/t", "--incremental", "id", mode, "--reader", "lookBack=0"}
-			night := func() ran {
-				n.exec(n.source, "INSERT INTO t (a) VALUES ('y')")
-				return n.run(increment...).want(t, 0)
-			}
-			night().lacksText(t, warning)
-			night().lacksText(t, warning)
-
-			n.exec(n.target, "DELETE FROM t")
-			night().want(t, 0, warning, "weft accept night-3", "--until 2002 --accept-deleted")
-			n.run(slices.Concat(increment, []string{"--until", "2002", "--accept-deleted"})...).want(t, 0)
-			n.hasRows(n.target+"/t", 2003)
-
-			n.exec(n.target, "DELETE FROM t")
-			night().want(t, 0, warning)
-			n.accept("drained").want(t, 0)
-			for _, n.keepsState = range []bool{true, false, false} {
-				n.exec(n.target, "DELETE FROM t")
-				night().lacksText(t, warning)
-				n.hasRows(n.target+"/t", 1)
-			}
-		})
-	}
-}
-
 func TestTerminalAsksUntilItHasAnAnswer(t *testing.T) {
 	q := client.Question{Question: *question.MassDelete.About("").Asked()}
 	for typed, want := range map[string]string{"yes\n delete \n": "delete", "\ndelete\n": "", "yes\n": ""} {

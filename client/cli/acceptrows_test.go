@@ -173,8 +173,8 @@ func TestAcceptedRangeIsLoadedOnce(t *testing.T) {
 	n.hasRows(n.target+"/t", 3)
 }
 
-func TestAcceptSetsAnUnclearPosition(t *testing.T) {
-	for answer, rows := range map[string]int{"continue": 1, "restart": 4} {
+func TestAcceptSetsThePositionOfAnEmptiedTarget(t *testing.T) {
+	for answer, rows := range map[string]int{"continue": 1, "reload": 4} {
 		t.Run(answer, func(t *testing.T) {
 			n, load := newSmallShift(t, "--incremental", "id")
 			n.run(load...).want(t, 0)

@@ -100,6 +100,8 @@ func copyToLostTarget(t *testing.T, s *shop) {
 	s.weft(next...).want(t, 0)
 	s.inTarget("TRUNCATE events") // as a reader that consumes the rows does
 	s.exec("INSERT INTO events VALUES (5, '')")
+	s.weft(append(next, "--append", "--run-id", "consumed")...).want(t, 2, "is missing or empty")
+	s.weft("accept", "consumed", "drained").want(t, 0)
 	s.weft(append(next, "--append")...).want(t, 0)
 	s.has(eventIDs, "5")
 

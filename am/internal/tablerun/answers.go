@@ -8,11 +8,8 @@ import (
 	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/plan"
-	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
-	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/question"
-	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -31,12 +28,8 @@ func (t *Target) withLedger(ctx context.Context, use func(*jobledger.Target) err
 
 // Ask returns nil if a person has answered the question, and otherwise the refusal with that question.
 func (t *Target) Ask(ctx context.Context, q question.Question, refusal error) error {
-	var choice *question.Choice
-	err := t.withLedger(ctx, func(l *jobledger.Target) (err error) {
-		choice, err = l.FindAnswer(ctx, q)
-		return err
-	})
-	if err != nil && plugins.ClassOf(err) == plugins.Transient { // of any other error, the refusal says more
+	choice, err := t.findAnswer(ctx, q)
+	if err != nil {
 		return err
 	}
 	if choice == nil {
@@ -44,6 +37,19 @@ func (t *Target) Ask(ctx context.Context, q question.Question, refusal error) er
 	}
 	t.accepted = append(t.accepted, *choice)
 	return nil
+}
+
+// findAnswer returns nil if nobody has answered the question. It returns only errors that can pass, because a refusal says
+// more than a closed ledger.
+func (t *Target) findAnswer(ctx context.Context, q question.Question) (choice *question.Choice, _ error) {
+	err := t.withLedger(ctx, func(l *jobledger.Target) (err error) {
+		choice, err = l.FindAnswer(ctx, q)
+		return err
+	})
+	if err != nil && plugins.ClassOf(err) == plugins.Transient {
+		return nil, err
+	}
+	return choice, nil
 }
 
 // ask is Target.Ask for a step that does not retry by itself.
@@ -94,37 +100,4 @@ func (r *Run) endAnswers(ctx context.Context) {
 	if err := r.target.withLedger(ctx, func(l *jobledger.Target) error { return l.EndAnswers(ctx) }); err != nil {
 		r.Log.Warn("the answer that this run has used may let the next run pass too: "+err.Error(), "subject", "writer")
 	}
-}
-
-// warnOfEmptiedTarget tells of an increment whose target has lost the rows of the earlier ones. It follows consultLedger.
-func (r *Run) warnOfEmptiedTarget(ctx context.Context) {
-	l, info := r.load, plugins.TargetInfoOf(r.committer)
-	if l == nil || l.head == nil || !l.request.IsNewPlan || !jobledger.SharesPositions(r.Spec) || info.FindRows == nil {
-		return
-	}
-	continues := l.request.IsIncremental && r.plan.StartLocation != "" && r.Spec.Range == nil && len(r.plan.Earlier) == 0
-	keepsRows := (l.request.Mode == ledger.Append || l.request.Mode == ledger.Upsert) && info.Removal.Extent == ""
-	hadRows := slices.ContainsFunc(l.head.Loads, func(old ledger.Load) bool {
-		return old.State == ledger.Committed && old.HasRows && old.IsIncremental && old.Part == l.request.Part
-	})
-	q := question.EmptiedTarget.About("")
-	if !continues || !keepsRows || !hadRows {
-		return
-	}
-	if r.plan.Stream.Source.Reread == plugins.RereadNothing || l.target.AnswerIn(l.head, q) != nil { // both say that it is drained
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, countDeadline)
-	defer cancel()
-	if isWiped, err := info.IsWiped(ctx); !isWiped || err != nil { // the account need not be able to read its target
-		return
-	}
-	r.question = q.Asked()
-	until := remedy.Until.To("VALUE")
-	if rows := r.plan.Range(); rows != nil && rows.From != "" {
-		until = remedy.Until.To(rows.From)
-	}
-	r.Log.Warn(q.Kind.Warning(), "subject", "writer", "hint",
-		remedy.Hint("if it is drained on purpose, %s ends this warning. Otherwise a new run with %s %s loads the earlier rows again",
-			remedy.Accept.To(job.WithoutTableRuns(r.ID)), until, remedy.AcceptDeleted))
 }

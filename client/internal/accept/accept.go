@@ -153,7 +153,7 @@ func Answer(ctx context.Context, r *runhandle.Run, o Options) (answered []Questi
 				return err
 			}
 			for _, table := range tables {
-				isLocal, err := acceptInTable(ctx, table, q.Choose(o.Answer), by)
+				isLocal, err := acceptInTable(ctx, table, q.Choose(q.Current(o.Answer)), by)
 				if err != nil {
 					return fmt.Errorf("answer run %s: %w", table.ID, err)
 				}
@@ -179,7 +179,7 @@ func (o Options) check(run string, questions []Question, pattern string) error {
 		if o.Seen != "" && o.Seen != q.Seen() {
 			return apierror.Usage(what, "look at its question again", "the run has asked something else in the meantime")
 		}
-		if q.Offers(o.Answer) {
+		if q.Offers(q.Current(o.Answer)) {
 			continue
 		}
 		var names []string
@@ -197,6 +197,10 @@ func acceptInTable(ctx context.Context, r *openrun.Run, choice question.Choice, 
 		return false, r.SpecErr
 	}
 	switch choice.Kind {
+	case question.EmptiedTarget:
+		if choice.Answer != question.Drained && !r.Spec.Setting.NewFiles { // the next run of an inbox finds its answer
+			isLocal, err = answerPosition(ctx, r, choice)
+		}
 	case question.UnfinishedRun, question.StoppedCommit:
 		if choice.Answer == question.Remove {
 			err = removeRows(ctx, r, choice.Question)
@@ -205,8 +209,7 @@ func acceptInTable(ctx context.Context, r *openrun.Run, choice question.Choice, 
 			err = giveUpOther(ctx, r, choice.Subject)
 		}
 	case question.LateRows, question.UnclearPosition, question.RestoredTarget, question.MissingRows:
-		isLocal = !jobledger.SharesPositions(r.Spec)
-		err = increment.Answer(ctx, increment.Options{Spec: r.Spec, Run: r.ID, Registry: r.Op.Registry, Root: r.Folder.Root(), Log: r.Op.Log}, choice)
+		isLocal, err = answerPosition(ctx, r, choice)
 	case question.MassDelete:
 		if choice.AllowsMassDeletes() {
 			err = targets.AllowInRecord(ctx, r, true)
@@ -229,6 +232,12 @@ func acceptInTable(ctx context.Context, r *openrun.Run, choice question.Choice, 
 		err = apierror.Usage("store the answer", "give the flag that the hint of the run names", "the target has no ledger")
 	}
 	return isLocal, err
+}
+
+// answerPosition carries out an answer that sets the position of an increment.
+func answerPosition(ctx context.Context, r *openrun.Run, choice question.Choice) (isLocal bool, _ error) {
+	o := increment.Options{Spec: r.Spec, Run: r.ID, Registry: r.Op.Registry, Root: r.Folder.Root(), Log: r.Op.Log}
+	return !jobledger.SharesPositions(r.Spec), increment.Answer(ctx, o, choice)
 }
 
 // removeRows removes the rows of the run that a question is about. It has no deadline, because it reads and deletes all of them.

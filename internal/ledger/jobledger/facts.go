@@ -123,6 +123,9 @@ func (t *Target) answer(ctx context.Context, kind ledger.QuestionKind, about *le
 		isRunning, isKnown := about.Holder.IsRunning()
 		return isKnown && !isRunning, nil
 	case ledger.IsTargetEmpty:
+		if about != nil {
+			return t.hasLost(ctx, about.Counters.RowsWritten)
+		}
 		return t.IsEmpty(ctx)
 	case ledger.HasVisibleRows:
 		return t.hasVisibleRows(ctx, about)
@@ -157,7 +160,10 @@ func (t *Target) answer(ctx context.Context, kind ledger.QuestionKind, about *le
 }
 
 // IsEmpty reports whether the target has no rows, or is missing. It is false if the account may not look.
-func (t *Target) IsEmpty(ctx context.Context) (isEmpty bool, _ error) {
+func (t *Target) IsEmpty(ctx context.Context) (bool, error) { return t.hasLost(ctx, 0) }
+
+// hasLost is IsEmpty, but also true if the target has lost most of the rows that a run has written.
+func (t *Target) hasLost(ctx context.Context, written int64) (isEmpty bool, _ error) {
 	// A receiver takes single files away, and those on a file server.
 	isDelivery := t.writer.LedgerKeeper != nil && t.Home.IsRemoved == nil && plugins.TargetInfoOf(t.writer).Folder != nil
 	if isDelivery || t.FollowsClock {
@@ -173,6 +179,9 @@ func (t *Target) IsEmpty(ctx context.Context) (isEmpty bool, _ error) {
 		}
 		if info := plugins.TargetInfoOf(writer); info.FindRows != nil {
 			isEmpty, err = info.IsWiped(ctx)
+		}
+		if !isEmpty && err == nil {
+			isEmpty, err = HasLostMostRows(ctx, t.Spec, writer, written)
 		}
 		return err
 	})

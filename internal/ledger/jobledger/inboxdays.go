@@ -216,10 +216,10 @@ func (c *fileChoice) warnOfGone(gone int) {
 // findEmptied applies the setting loadedFiles if the own part has lost all rows that its files had given it.
 func (c *fileChoice) findEmptied(ctx context.Context) error {
 	policy := c.Spec.Setting.LoadedFiles
-	switch c.Spec.AnswerTo(question.EmptiedInbox) { // the setting would also decide about changed files
-	case question.Drained:
+	switch c.Spec.AnswerTo(question.EmptiedTarget) { // the setting would also decide about changed files
+	case question.Drained, question.Continue:
 		policy = job.SkipLoadedFiles
-	case job.ReloadLoadedFiles:
+	case question.Reload:
 		policy = job.ReloadLoadedFiles
 	}
 	isReloaded := policy == job.ReloadLoadedFiles && !c.plan.ReplacesPart
@@ -247,7 +247,7 @@ func (c *fileChoice) findEmptied(ctx context.Context) error {
 		refusal := job.NeedsPerson.Mark(fault.Fatal(plugins.ReasonGone,
 			remedy.Hint("%s; add %s once to load the files again. If their rows were moved elsewhere on purpose, add %s", remedy.NothingChanged, reloadFiles, skipFiles),
 			"the target has been emptied or dropped since it got the rows of %s", namesOf(own)))
-		return question.EmptiedInbox.About("").Counting(int64(len(own)), 0).Mark(refusal)
+		return question.EmptiedTarget.About("").Counting(int64(len(own)), 0).Mark(refusal)
 	}
 	if err := c.readAgain(ctx, own); err != nil {
 		return err

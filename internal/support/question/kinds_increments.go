@@ -9,31 +9,64 @@ const (
 	UnclearPosition Kind = "unclear-position"
 	RestoredTarget  Kind = "restored-target"
 	EmptiedTarget   Kind = "emptied-target"
-	EmptiedInbox    Kind = "emptied-inbox"
+	ArchivedRows    Kind = "archived-rows"
 )
+
+// The answers to EmptiedTarget besides Drained, and those to ArchivedRows.
+const (
+	Reload   = "reload"
+	Continue = "continue"
+	Delete   = "delete"
+	Keep     = "keep"
+)
+
+// UnmarshalText implements encoding.TextUnmarshaler. weft 0.9.0 has stored a kind of its own for the target of an inbox.
+func (k *Kind) UnmarshalText(text []byte) error {
+	if *k = Kind(text); *k == "emptied-inbox" {
+		*k = EmptiedTarget
+	}
+	return nil
+}
+
+// Current returns the name that an answer has now. In weft 0.9.0, Restart has loaded an emptied target again.
+func (q Question) Current(answer string) string {
+	if q.Kind == EmptiedTarget && answer == Restart {
+		return Reload
+	}
+	return answer
+}
 
 var incrementKinds = map[Kind]guard{
 	OldIncrement: {NextLoadOfPart, []answer{{name: "replace", effect: says("the next try replaces all rows of that old day with the new rows, and the next day does not get these")}}},
-	MissingRows:  {NoLoad, []answer{{name: "continue", effect: says("the job continues at its position, and never loads the rows that the target has lost")}}},
+	MissingRows:  {NoLoad, []answer{{name: Continue, effect: says("the job continues at its position, and never loads the rows that the target has lost")}}},
 	LateRows: {NoLoad, []answer{{name: "skip", effect: func(q Question) string {
 		return "the job continues at its position. It never loads " + q.rows() + " that came late, nor any other that is late by now"
 	}}}},
 	LoadedRange: {NextLoadOfPart, []answer{{name: "add", effect: says("the next back-fill of this range adds all its rows, and doubles those that the target still has")}}},
 	UnclearPosition: {NoLoad, []answer{
-		{name: "continue", effect: says("the job continues after the value in the refusal, and never loads the older rows that the target lacks")},
+		{name: Continue, effect: says("the job continues after the value in the refusal, and never loads the older rows that the target lacks")},
 		{name: Restart, effect: says("the next run reads all rows, and an append doubles those that the target has")},
 	}},
 	RestoredTarget: {NoLoad, []answer{{name: "rewind", effect: says("the position goes back to that of the target, so the next run reads the lost rows again")}}},
-	EmptiedTarget:  {AllLoads, []answer{{name: Drained, lasts: true, effect: says("the target is emptied on purpose, so no later run of this job warns of that. No row changes")}}},
-	EmptiedInbox: {NextLoadOfPart, []answer{
-		{name: "reload", effect: func(q Question) string { return "the next run loads " + q.files() + " again" }},
-		{name: Drained, lasts: true, effect: says("the target is emptied on purpose, so all later runs of this job load only new files")},
+	EmptiedTarget: {NextLoadOfPart, []answer{
+		{name: Reload, effect: func(q Question) string {
+			if q.Count > 0 { // only an inbox counts
+				return "the next run loads " + q.files() + " again"
+			}
+			return "the next run loads the lost rows again, and an append doubles those that the target still has"
+		}},
+		{name: Continue, effect: says("the job goes on with the new rows, and never loads those that the target has lost")},
+		{name: Drained, lasts: true, effect: says("the target is emptied on purpose, so all later runs of this job load only the new rows")},
+	}},
+	ArchivedRows: {AllLoads, []answer{
+		{name: Delete, lasts: true, effect: says("the target follows its source, so each comparison deletes the rows that the source lacks")},
+		{name: Keep, lasts: true, effect: says("the target is an archive, so no comparison of this job deletes a row")},
 	}},
 }
 
 // Warning returns the message of a question that a run asks although it succeeds.
 func (k Kind) Warning() string {
-	if k == EmptiedTarget {
+	if k == EmptiedTarget { // the results of weft 0.9.0 have this warning
 		return "the target has been emptied since the last run, and gets only the new rows"
 	}
 	return "the day stays as it is, because a later day exists"

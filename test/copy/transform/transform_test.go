@@ -128,7 +128,7 @@ func TestIncrementsWithAnotherCondition(t *testing.T) {
 	}
 	const paid = `"status = 'paid'"`
 	s.weft("run", job("null", "")).Want(t, 0)
-	s.exec("TRUNCATE copy", addOrders(9, 16))
+	s.exec("DELETE FROM copy WHERE n > 1", addOrders(9, 16))
 	s.weft("run", job(paid, "")).Want(t, 0) // the earlier run has moved all rows
 	s.exec(addOrders(17, 20))
 	s.weft("run", job(paid, "")).Want(t, 0)
@@ -136,11 +136,11 @@ func TestIncrementsWithAnotherCondition(t *testing.T) {
 	for _, where := range []string{"null", `"status = 'new'"`} {
 		s.weft("run", job(where, "")).Want(t, 2, "rows could be lost or moved twice", "where of the transform status = 'paid'")
 	}
-	s.same(s.rows("SELECT n FROM copy"), "11", "15", "19")
+	s.same(s.rows("SELECT n FROM copy"), "1", "11", "15", "19")
 	s.weft("position", "set", "job.json", "--at", "20").Want(t, 0)
 	s.weft("run", "job.json").Want(t, 0)
-	s.same(s.rows("SELECT n FROM copy"), "11", "15", "19", "24")
+	s.same(s.rows("SELECT n FROM copy"), "1", "11", "15", "19", "24")
 
 	s.weft("run", job(`"status = 'demo'"`, `, "positionName": "p"`)).Want(t, 0)
-	s.weft("run", job(paid, `, "positionName": "p"`)).Want(t, 0, "earlier runs have kept only the rows with status = 'demo'")
+	s.weft("run", job(paid, `, "positionName": "p"`)).Want(t, 2, "where of the transform status = 'demo'", "the older rows that it newly selects")
 }
