@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
@@ -99,6 +100,9 @@ func planChanges(ctx context.Context, o Options, made *Result, source []plugins.
 				remedy.By.To("log"), remedy.Reader("changes", "FORMAT")))
 	case database != nil:
 		recent, p.plan.ComparedBecause, err = p.choose(ctx, names, database.Shared())
+		if p.plan.ComparedBecause != keyMayRepeat { // such a table has always been compared
+			p.target.ProtectArchive()
+		}
 	case logged != nil && !p.settings.HasColumn():
 		p.plan.ComparedBecause = "the table is not synced by log"
 	default:
@@ -148,6 +152,10 @@ func (p changePlanner) choose(ctx context.Context, names []string, reader *sqlre
 	}
 	next := tablesync.Position{Newest: newest.Values, Compared: time.Now().UTC()}
 	next.Fingerprint, err = p.fingerprint(reader, column)
+	if err != nil {
+		return nil, "", err
+	}
+	isDue, err := p.isComparisonDue(ctx, stored, next.Compared)
 	switch {
 	case err != nil:
 		return nil, "", err
@@ -157,8 +165,8 @@ func (p changePlanner) choose(ctx context.Context, names []string, reader *sqlre
 		why = decide.ReasonTargetAltered.Text
 	case stored.Fingerprint != next.Fingerprint:
 		why = decide.ReasonJobChanged.Text
-	case p.settings.IsComparisonDue(stored.Compared, next.Compared):
-		why = "the last comparison is older than " + p.settings.CompareEvery
+	case isDue:
+		why = "the last comparison is older than " + p.settings.Period()
 	default:
 		if recent, why, err = reader.FindRecent(ctx, newest, stored.Newest); err != nil {
 			return nil, "", err
@@ -169,6 +177,14 @@ func (p changePlanner) choose(ctx context.Context, names []string, reader *sqlre
 	}
 	p.target.SetPosition(next)
 	return recent, why, nil
+}
+
+// isComparisonDue asks before a comparison would replace all rows of a target that may be an archive.
+func (p changePlanner) isComparisonDue(ctx context.Context, stored tablesync.Position, now time.Time) (bool, error) {
+	if stored.WhyInvalid != "" || !p.settings.IsComparisonDue(stored.Compared, now) {
+		return false, nil
+	}
+	return p.target.MayCompare(func(q question.Question) (*question.Choice, error) { return FindAnswer(ctx, p.Options, q) })
 }
 
 const keyMayRepeat = "the key may repeat in the source"

@@ -57,7 +57,7 @@ targets take --by.`,
 	f.ofJob.StringSliceVar(&f.By, "by", nil, "the `WAY` to find changes: compare (default), log (CDC), or a column that grows; TABLE.WAY for one table")
 	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if changes of a table are missing in the log: compare (default) or fail; skip for a topic")
 	f.ofJob.StringVar(&f.LookBack, "look-back", "", "the `DISTANCE` that --by reads again, for late commits (default 1h, or 1000 rows for numbers that are no times)")
-	f.ofJob.StringVar(&f.CompareEvery, "compare-every", "", "with --by, check all rows of each table once in this `DURATION`, or never (default 168h by log, never by a column)")
+	f.ofJob.StringVar(&f.CompareEvery, "compare-every", "", "with --by, check all rows of each table once in this `DURATION`, or never (default 168h)")
 	f.ofJob.Float64Var(&f.AuditBudget, "audit-budget", 0, "the `PERCENT` of the time in which the audit of --by log may read (default 5)")
 	f.addCurrentFlag()
 	cmd.Flags().AddFlagSet(f.ofJob)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/dirty"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -16,7 +17,11 @@ import (
 // deletions says which rows leave the target. A dirty row keeps its old version. If its key is unknown, any missing row
 // may be that version, so all stay.
 func (r *Run) deletions(ctx context.Context, units []plugins.Manifest) (plugins.Deletions, error) {
-	d := plugins.Deletions{IsOff: r.settings.Deletes == rowsync.Keep || r.reads == plugins.ReadsRecentRows}
+	answer, err := r.archiveAnswer(ctx)
+	if err != nil {
+		return plugins.Deletions{}, err
+	}
+	d := plugins.Deletions{IsOff: r.settings.Deletes == rowsync.Keep || r.reads == plugins.ReadsRecentRows || answer == question.Keep}
 	if r.reads == plugins.ReadsLoggedRows {
 		d.Only = r.o.LoggedKeys
 	}
@@ -26,7 +31,7 @@ func (r *Run) deletions(ctx context.Context, units []plugins.Manifest) (plugins.
 	dirtyKeys := func(ctx context.Context, visit func(*plugins.Batch) error) error {
 		return r.eachDirtyKey(ctx, units, visit)
 	}
-	err := dirtyKeys(ctx, func(*plugins.Batch) error { return nil })
+	err = dirtyKeys(ctx, func(*plugins.Batch) error { return nil })
 	if errors.Is(err, errUnknownKey) {
 		r.o.Log.Warn("the sync deletes no row, because it cannot read the key of a dirty row",
 			"hint", "correct that row in the source, or leave it out with a filter; the next sync then deletes")

@@ -44,6 +44,8 @@ type syncPlan struct {
 	// Found is the stored position, and Next the one that the run will store.
 	Found *Position `json:"found,omitempty"`
 	Next  *Position `json:"next,omitempty"`
+	// MayBeArchive says that the run needs an answer before it deletes a row; see archive.go.
+	MayBeArchive bool `json:"archive,omitempty"`
 	// Audit is what the record gets.
 	Audit audit.State `json:"audit,omitzero"`
 	// Selection is nil unless the target is a day of a series. OldDayRows is its size, if it stays as it is.

@@ -54,6 +54,8 @@ type record struct {
 	MarkColumns []string `json:"marks,omitempty"`
 	// KeepsDeleted says that a sync has ignored deletes, and that none has applied them since.
 	KeepsDeleted bool `json:"keeps_deleted,omitempty"`
+	// Archive says whether a sync by a column needs an answer before it deletes a row; see archive.go.
+	Archive string `json:"archive,omitempty"`
 	// Masks says which columns the last copy from Source has masked, and which it has written in clear. It is nil in a
 	// record of weft 0.7.0.
 	Masks transform.Masks `json:"masks,omitzero"`

@@ -34,7 +34,9 @@ type Options struct {
 	Snapshot func() changelog.Snapshot
 	// Ask returns nil if a person has answered a question, and otherwise the refusal. Only the master has it.
 	Ask func(ctx context.Context, q question.Question, refusal error) error
-	Log *slog.Logger
+	// FindAnswer serves a question whose answers differ in their effect. It returns nil if there is none. It is set with Ask.
+	FindAnswer func(ctx context.Context, q question.Question) (*question.Choice, error)
+	Log        *slog.Logger
 }
 
 // Run applies the rules to the writer of one process. A nil Run does nothing.
@@ -172,6 +174,7 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 	now.Masks = nil
 	now.MasksOf = ""
 	now.KeepsDeleted = r.settings.Deletes == rowsync.Keep || now.KeepsDeleted && !r.settings.Removes()
+	r.noteArchive(&now.record)
 	now.Source = cmp.Or(r.plan.Source, now.Source)
 	if r.writer.RecordReader != nil { // only a cut-over reads it
 		now.Deviation = DeviationOf(r.o.Spec, r.settings, r.plan.IsFiltered, r.o.Plan.Source)

@@ -56,7 +56,7 @@ func (t Table) OpenTarget(plan *job.Plan) (*Target, error) {
 	}
 	target := &Target{Table: t, Plan: plan, Writer: writer}
 	target.Sync, err = tablesync.Attach(writer, tablesync.Options{Spec: t.Spec, Registry: t.Registry, Plan: plan, Folder: t.Folder,
-		LoggedKeys: target.changedKeys, Ask: target.Ask, Log: t.Log})
+		LoggedKeys: target.changedKeys, Ask: target.Ask, FindAnswer: target.findAnswer, Log: t.Log})
 	if err != nil {
 		job.Close("writer", writer, &err)
 		return nil, err
