@@ -47,3 +47,20 @@ func TestZeroDateIsReadLikeANull(t *testing.T) {
 		target.Expect("SELECT id FROM synced ORDER BY id", "1", "2", "3")
 	}
 }
+
+// Row 1 leaves the first range while row 4 enters it, so its count stays the same. The owner has erased row 2.
+func TestUpsertFindsALateRowBehindAnUpdate(t *testing.T) {
+	for name, newDatabase := range map[string]func(*testing.T) *dbrig.Database{"mariadb": dbrig.NewMariaDB, "postgresql": dbrig.NewPostgres} {
+		t.Run(name, func(t *testing.T) {
+			u, target := dbrig.NewUser(t, nil), dbrig.NewSQLite(t)
+			source := newDatabase(t).Exec("CREATE TABLE t (note text, id int PRIMARY KEY, changed timestamp NULL)",
+				"INSERT INTO t VALUES ('a', 1, '2020-01-01'), ('a', 2, '2020-01-02'), ('a', 3, '2020-01-03')")
+			load := []string{"copy", source.URL() + "/t", target.URL() + "/t", "--incremental=changed", "--upsert"}
+			u.Says(0, "", load...)
+			target.Exec("DELETE FROM t WHERE id = 2")
+			source.Exec("UPDATE t SET changed = '2020-01-04' WHERE id = 1", "INSERT INTO t VALUES ('late', 4, '2020-01-02')")
+			u.Says(0, "rows of the look-back: 1", load...)
+			target.Expect("SELECT id FROM t ORDER BY id", "1", "3", "4")
+		})
+	}
+}
