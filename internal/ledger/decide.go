@@ -271,7 +271,7 @@ func (d *decision) reportUnlessGone() *Verdict {
 		return &Verdict{Action: Report, Reason: Overwritten, Other: replacer}
 	}
 	witness := d.findLast(func(l *Load) bool { return l.FoundEmpty && l.Part == e.Part && l.Seen >= e.Number })
-	isGone := e.HasRows && (witness != nil || d.ask(IsTargetEmpty, nil))
+	isGone := e.HasRows && (witness != nil || d.ask(IsTargetEmpty, e))
 	if !isGone {
 		return &Verdict{Action: Report, Other: e}
 	}

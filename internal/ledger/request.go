@@ -99,7 +99,7 @@ const (
 	IsRunning QuestionKind = "is running"
 	// HasStopped: the master of the load has certainly ended.
 	HasStopped QuestionKind = "has stopped"
-	// IsTargetEmpty: the target has no rows, or is missing.
+	// IsTargetEmpty: the target has no rows, or is missing. About a load: or it has lost most rows of that load.
 	IsTargetEmpty QuestionKind = "is the target empty"
 	// HasVisibleRows: the target may have rows of an unfinished direct load. It is true in doubt.
 	HasVisibleRows QuestionKind = "has visible rows"

@@ -117,6 +117,9 @@ func (s Shortfall) Refusal() error {
 
 // checkDeletes refuses a sync that is a mass delete.
 func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {
+	if err := r.checkArchive(ctx, c); err != nil {
+		return err
+	}
 	hasKey := r.plan.Table.HasKey && (r.info().ChangesRows() || r.ReadsOnlyChanges()) // otherwise all rows are replaced
 	mayEmpty := c.Inserted+c.Updated+c.Unchanged == 0 && MayEmpty(r.o.Spec, r.settings, c)
 	if !mayEmpty && !MayBeMassDelete(r.settings, c, hasKey) {

@@ -125,7 +125,6 @@ func (r *Run) admit(ctx context.Context, state *checkpoint.State) error {
 			return err
 		}
 	}
-	r.warnOfEmptiedTarget(ctx)
 	if err := r.openLoad(ctx, false); err != nil || r.earlierLoad != nil {
 		return err
 	}

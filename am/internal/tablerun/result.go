@@ -34,7 +34,6 @@ func (r *Run) Result(final sched.Finish) *job.Result {
 		result.Changes, result.Outputs = r.changes, append(result.Outputs, r.outputs...)
 		result.Counters = r.withEqualRows(result.Counters)
 		result.Weaker = weakerSettings(r.Spec.Accepting(r.accepted()...), r.Registry, r.changes)
-		result.Facts.Question = r.question
 		if r.plan != nil && r.plan.Question != nil {
 			result.Facts.Question = r.plan.Question
 		}

@@ -14,7 +14,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -88,7 +87,6 @@ type Run struct {
 	guarantee    string               // the delivery guarantee of the writer
 	committer    *abilities.Writer    // it can do nothing until the plan is made
 	target       *Target              // of the committer; nil until the plan is made
-	question     *question.Question   // of a warning; may be nil
 	syncRun      *tablesync.Run       // of the committer; nil if the run leaves no record
 	unchanged    *tablesync.Unchanged // nil unless the table needs no slot
 	removed      int64                // rows or files that the run removes, counted up to 1; -1 if unknown

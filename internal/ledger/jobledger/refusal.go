@@ -85,7 +85,7 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 		return fault.Fatal(plugins.ReasonGone,
 			remedy.Hint("%s; %s with %s to load them again. %sIf they were moved elsewhere on purpose, the run is not needed",
 				remedy.NothingChanged, remedy.Repeat, again, warnOfOtherTables(r)),
-			"run %s has succeeded before, but its rows are gone: the target has been emptied or dropped since", own)
+			"run %s has succeeded before, but its rows are gone: the target has been emptied or dropped since, or has lost most of them", own)
 	case ledger.Doubles:
 		return fault.Fatal(job.ReasonCheckpoint,
 			remedy.Hint("%s; remove these rows from the target, and %s with %s. A new %s adds the rows once more. %s",

@@ -173,7 +173,7 @@ func (k Kind) Unit() string {
 	switch k {
 	case LostPartitions:
 		return "partitions"
-	case ChangedFiles, EmptiedInbox, StoppedCommit:
+	case ChangedFiles, EmptiedTarget, StoppedCommit:
 		return "files"
 	case MassDrop:
 		return "tables"
