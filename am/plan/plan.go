@@ -296,6 +296,7 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan, recent sqlread.I
 	if database := can.SQL; database != nil && recent != nil {
 		database.Shared().ReadRecent(recent)
 	}
+	keepMoments(o, can)
 	splitter := can.Splitter
 	if splitter == nil {
 		plan.Splits = []plugins.Split{{Label: "everything", Rows: -1}}
