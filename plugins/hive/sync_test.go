@@ -59,7 +59,7 @@ func TestSync(t *testing.T) {
 			ran.Want(t, 0)
 		}
 		w.refused(into("p,name", "4,b\n", "--column", "p='own'"), "--take-over")
-		into("p=own,name", "4,b\n", "--where", "id < 0").Want(t, 0)
+		into("p=own,name", "4,b\n", "--where", "id < 0", "--allow-mass-delete").Want(t, 0)
 		w.want(w.query("SELECT * FROM "+table), "9|other|a")
 	}
 }

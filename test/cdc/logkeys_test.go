@@ -70,7 +70,7 @@ func TestSyncByLogFindsKeysThatTheTargetPads(t *testing.T) {
 	source := dbrig.NewLoggedMariaDB(t).Exec("CREATE TABLE t (b varbinary(3), c varchar(3), PRIMARY KEY (b, c))", `INSERT INTO t VALUES (x'01', 'a '), ('', '')`)
 	target := dbrig.NewMariaDB(t).Exec("CREATE TABLE t (b binary(3), c char(3) COLLATE utf8mb4_nopad_bin, PRIMARY KEY (b, c))")
 	source.SyncSays(target, 0, "2 inserted", dbrig.ByLog()...)
-	source.Exec("DELETE FROM t").SyncSays(target, 0, "2 deleted", dbrig.ByLog()...)
+	source.Exec("DELETE FROM t").SyncSays(target, 0, "2 deleted", dbrig.ByLog("--allow-mass-delete")...)
 	target.Expect("SELECT count(*) FROM t", "0")
 }
 

@@ -135,7 +135,7 @@ func TestKeyThatIsNotValidatedStillGuardsAChildOfTheUser(t *testing.T) {
 	source.SyncSays(target, 0, "2 inserted")
 	target.Exec("CREATE TABLE mine (t int)", "INSERT INTO mine VALUES (1), (7)", "ALTER TABLE mine ADD FOREIGN KEY (t) REFERENCES t NOT VALID")
 	source.Exec("DELETE FROM t WHERE id = 2").SyncSays(target, 0, "1 deleted")
-	source.Exec("DELETE FROM t").SyncSays(target, 1, "violates the foreign key")
+	source.Exec("DELETE FROM t").SyncSays(target, 1, "violates the foreign key", "--allow-mass-delete")
 	target.Expect("SELECT id FROM t", "1")
 }
 

@@ -26,7 +26,7 @@ func TestSyncRefusesAnArchiveWhoseOldRowsHaveExpired(t *testing.T) {
 	source.Exec("DELETE FROM t", "INSERT INTO t VALUES (4, 2027)").CopyTo(archive, 0, "--append")
 	archive.Exec("DELETE FROM t WHERE year < 2020")
 	source.Exec("DELETE FROM t").SyncSays(archive, 1, "may be an archive")
-	source.SyncSays(archive, 0, "2 deleted", "--take-over")
+	source.SyncSays(archive, 0, "2 deleted", "--take-over", "--allow-mass-delete")
 	source.SyncSays(archive, 0, dbrig.NoChanges)
 }
 

@@ -87,11 +87,13 @@ func playEmptyDay(p *play) {
 	p.loadNextNight()
 	p.loadNextNight()
 	p.source.Exec("DELETE FROM t")
-	for range 2 { // the first replaces a day with rows, and the second is a new day
-		p.night++
-		p.expectSource()
-		p.load(p.home, p.command(p.night))
-	}
+	p.night++
+	p.expectSource()
+	p.attempt(emptiedDay, p.home, p.command(p.night))
+	p.load(p.home, p.command(p.night, "--allow-mass-delete"))
+	p.night++ // a new day
+	p.expectSource()
+	p.load(p.home, p.command(p.night))
 	p.loadNextNight()
 }
 

@@ -21,6 +21,7 @@ const (
 	afterRestore     step = "the same run id after the target was restored"
 	afterFullLoad    step = "an increment after a full load"
 	olderLoadOfADay  step = "an older load of a day after a newer one"
+	emptiedDay       step = "an empty source for a day that has rows"
 	rowOfAnotherDay  step = "a row of another day"
 	dayOfOtherSource step = "a day that another table has loaded"
 	syncOfAllDays    step = "a sync without a day into a table of days"
@@ -60,6 +61,7 @@ var refusals = []refusal{
 	{lackingMode, `.*/(sync|CDC)`, 2, "E2001", "sync"},
 	{lackingMode, `.*/one day`, 2, "E2001", "partition"},
 	{olderLoadOfADay, `.*`, 1, "E7009", "--allow-older"},
+	{emptiedDay, `.*`, 2, "E3030", "--allow-mass-delete"},
 	{rowOfAnotherDay, `.*`, 2, "E3006", "--where"},
 	{dayOfOtherSource, `.*`, 1, "E3031", "--take-over"},
 	{syncOfAllDays, `clickhouse/.*`, 2, "E3007", "would lose the values of `dt`"},

@@ -89,6 +89,7 @@ const (
 
 func newHistory(w *world, happened map[string]int) *history {
 	h := &history{world: w, happened: happened, calm: 6 << w.pick(4), columns: map[string]bool{}, isUnlogged: map[string]bool{}}
+	w.settings = `"allowMassDelete": true` // the small tables often become empty
 	w.slots, w.slotsPerContainer = 1+w.pick(3), 1+w.pick(2)
 	w.source.LogsDDL, w.source.OmitsValues, w.source.OnConfirm = w.pick(2) == 0, w.pick(3) == 0, h.checkConfirm
 	for _, table := range []string{"a", "b", "c"}[:2+w.pick(2)] {

@@ -417,6 +417,24 @@ func TestMassDeleteIsRefused(t *testing.T) {
 	})
 }
 
+func TestLogEmptiesNoSmallTableWithoutAnAnswer(t *testing.T) {
+	inEachWorld(t, func(w *world) {
+		w.createTable("small", 3)
+		w.firstSync()
+		w.deleteRows("small", 1, 2)
+		w.sync().hasChanged(0, 0, 2)
+		w.deleteRows("small", 3, 3)
+		w.put("small", 4, 0)
+		w.sync().hasChanged(1, 0, 1)
+		w.deleteRows("small", 4, 4)
+		w.startSync().fails("would delete 1 of the 1 rows")
+		w.requireRows("small", 1)
+		w.settings = `"allowMassDelete": true`
+		w.startSync().succeeds()
+		w.requireRows("small", 0)
+	})
+}
+
 func (w *world) deleteRows(table string, first, last int64) {
 	w.commit(fmt.Sprintf("delete %s %d to %d", table, first, last), func(tx *tx) {
 		for id := first; id <= last; id++ {
