@@ -18,6 +18,9 @@ const (
 	byColumn   = "--by=at"
 	marking    = "--deletes=mark"
 	massDelete = "would delete 997 of the 1000"
+
+	// neverDue keeps a stored position in use, although its last comparison is as old as its release.
+	neverDue = "--compare-every=never"
 )
 
 func (u *storedUser) proveOwner() {
@@ -36,7 +39,7 @@ func (u *storedUser) wantAllChanged(ran rig.Ran) {
 func (u *storedUser) wantRecentChanged(ran rig.Ran) {
 	u.wantChanges(ran, "[1,1,0,0]")
 	u.has(recentChanged)
-	u.wantChanges(u.sync(byColumn), "[0,0,0,1]")
+	u.wantChanges(u.sync(byColumn, neverDue), "[0,0,0,1]")
 }
 
 // Created is a target that a plain sync has created. It needs no flag.
@@ -51,7 +54,7 @@ var TakenOver = StoredCase{"taken-over", func(u *storedUser) {
 // ByColumn is a target with a position. The sync reads only the recent rows.
 var ByColumn = StoredCase{"by-column", func(u *storedUser) { u.oldSync(0, byColumn) }, func(u *storedUser) {
 	u.exec(laterChanges)
-	u.wantRecentChanged(u.sync(byColumn))
+	u.wantRecentChanged(u.sync(byColumn, neverDue))
 	u.wantChanges(u.sync(byColumn, "--compare-every=876000h"), "[0,0,0,1]") // the time of the comparison is kept too
 }}
 
@@ -63,7 +66,7 @@ var Marked = StoredCase{"marked", func(u *storedUser) {
 }, func(u *storedUser) {
 	u.exec("INSERT INTO t VALUES (1, 'b', NULL)")
 	u.fails("would keep its mark")
-	u.wantChanges(u.sync(marking, "--by=id", "--look-back=1"), "[0,0,0,2]")
+	u.wantChanges(u.sync(marking, "--by=id", "--look-back=1", neverDue), "[0,0,0,2]")
 	u.fails("would keep its mark")
 	u.has("2=a 3=a 4=a")
 	u.sync(marking).Want(u.t, 0)
