@@ -32,10 +32,10 @@ func TestAcceptedInboxWithAnEmptiedTarget(t *testing.T) {
 	n.exec(n.target, "DELETE FROM t")
 	n.refused(1, inbox...)
 	n.accept("drained").want(t, 0)
-	for _, name := range []string{"inbox/2.csv", "inbox/3.csv"} {
-		n.file(name, numberedRows(1))
+	for name, rows := range map[string]int{"inbox/2.csv": 1, "inbox/3.csv": 4} {
+		n.file(name, numberedRows(rows))
 		n.run(inbox...).want(t, 0)
-		n.hasRows(n.target+"/t", 1)
+		n.hasRows(n.target+"/t", rows)
 		n.exec(n.target, "DELETE FROM t")
 	}
 	n.file("inbox/1.csv", numberedRows(3))
