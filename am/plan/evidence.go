@@ -58,6 +58,18 @@ func evidenceOf(reader *abilities.Reader) []filesource.Evidence {
 	return reader.Witness.Evidence()
 }
 
+// watchMergedFiles precedes the splits. The job of a merged table names only the files that were finished when the run listed them.
+func watchMergedFiles(spec *job.Spec, reader *abilities.Reader) {
+	t := spec.Table
+	if t == nil || reader.Witness == nil || len(t.Sources) == 0 {
+		return
+	}
+	own := t.Sources[0]
+	if hasOwnName := t.Name == own.Name || t.Name == own.Schema+"."+own.Name; len(t.Sources) > 1 || !hasOwnName {
+		reader.Witness.WatchFolders()
+	}
+}
+
 // isEvidence reports whether a refusal comes from refuseEvidence.
 func isEvidence(refusal error) bool {
 	q := question.Of(refusal)

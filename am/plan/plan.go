@@ -302,6 +302,7 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan, recent sqlread.I
 		plan.Splits = []plugins.Split{{Label: "everything", Rows: -1}}
 		return nil
 	}
+	watchMergedFiles(o.Spec, can)
 	if plan.Splits, err = splitter.Splits(ctx, wantedSplits(o.Spec.Setting)); err != nil {
 		if plugins.ReasonOf(err) == plugins.ReasonConfig { // the user needs the setting, and not the step
 			return err

@@ -207,6 +207,23 @@ func TestUnfinishedUploadRemovesNoRows(t *testing.T) {
 	}
 }
 
+func TestUnfinishedUploadStopsOnlyAMergedTable(t *testing.T) {
+	d := newDesk(t)
+	merged := func() ran { return d.command("sync", d.path("in"), d.table("t"), "--key=id", "--merge") }
+	separate := func() ran { return d.command("sync", d.path("in")+"/", "sqlite:"+d.path("all.db"), "--key=id") }
+	d.arrived("a.csv", "id,amount\n1,1.25\n2,2.25\n")
+	d.arrived("b.csv", "id,amount\n3,4.25\n")
+	merged().want(t, 0)
+	d.removes("in/b.csv")
+	d.arrived("b.csv.part", "id,amo")
+	separate().want(t, 0)
+	refused := merged().want(t, 1, "b.csv.part is an unfinished upload")
+	d.has(countAndSum, "3 7.75")
+	d.answers(refused, "load")
+	merged().want(t, 0)
+	d.has(countAndSum, "2 3.5")
+}
+
 func TestOnePageIsNotTheWholeTable(t *testing.T) {
 	d := newDesk(t)
 	first := d.arrived("1.json", `{"data": [{"id": 1}], "has_more": true, "next_cursor": "s3cret"}`)

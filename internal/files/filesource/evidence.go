@@ -25,6 +25,8 @@ type Witness interface {
 	// UseAnswers gives the reader the answers of a person, before Describe. The function returns "" for an open question.
 	// What an answer changes becomes part of plugins.Inferrer.Inferred, so the readers of the plan need no answers.
 	UseAnswers(answerTo func(question.Kind) string)
+	// WatchFolders says that a rule has merged the files of the job. An upload beside them may then be one of them.
+	WatchFolders()
 	// Evidence returns what the reader has found so far, also if it is answered. It does no I/O.
 	Evidence() []Evidence
 }
@@ -33,6 +35,9 @@ var _ Witness = (*Source)(nil)
 
 // UseAnswers implements Witness.
 func (s *Source) UseAnswers(answerTo func(question.Kind) string) { s.answerTo = answerTo }
+
+// WatchFolders implements Witness.
+func (s *Source) WatchFolders() { s.watchesFolders = true }
 
 // AnswerTo returns the answer of a person; "" if there is none.
 func (s *Source) AnswerTo(kind question.Kind) string {

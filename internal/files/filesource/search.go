@@ -125,7 +125,39 @@ func (s Search) Files(ctx context.Context) (*FileList, error) {
 			return nil, err
 		}
 	}
+	if err := s.awaitNeighbours(ctx, list); err != nil {
+		return nil, err
+	}
 	return list, young.wait(ctx)
+}
+
+// awaitNeighbours notes the uploads that will have the folder and the extension of a listed file, if the source watches folders.
+func (s Search) awaitNeighbours(ctx context.Context, list *FileList) error {
+	if !s.Source.watchesFolders || !s.Screens {
+		return nil
+	}
+	isSeen := map[string]bool{}
+	for f := range list.All() {
+		extension := path.Ext(f.Name)
+		if isSeen[f.Folder+extension] {
+			continue
+		}
+		isSeen[f.Folder+extension] = true
+		store, name, err := s.Source.find(ctx, f)
+		if err != nil {
+			return Classed("list "+f.Folder, err)
+		}
+		entries, err := store.List(ctx, path.Dir(name))
+		if err != nil {
+			return ClassedSource("list "+f.Folder, err)
+		}
+		for _, upload := range firstUploads(path.Dir(name), entries) {
+			if path.Ext(finalName(path.Base(upload))) == extension && !slices.Contains(s.Source.awaited, upload) {
+				s.Source.awaited = append(s.Source.awaited, upload)
+			}
+		}
+	}
+	return nil
 }
 
 // lateError is the error of a search whose files, folder or markers are not there.

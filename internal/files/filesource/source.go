@@ -32,6 +32,8 @@ type Source struct {
 	rejected string
 	// awaited are the unfinished uploads of files that it would select, and that have no earlier version in their place.
 	awaited []string
+	// watchesFolders lets a search also await the uploads beside the files that the job names.
+	watchesFolders bool
 
 	// evidence is what the reader has reported. answerTo is nil outside of a plan.
 	evidence []Evidence
