@@ -178,11 +178,9 @@ func TestCutPipeChangesNothing(t *testing.T) {
 		cut := strings.TrimSuffix(whole, "34\n")
 		refused := night(cut).want(t, 1, "seems to be cut off")
 		p.has("t", whole)
-		if command[0] == "sync" {
-			p.weft("", "accept", askedRun(t, refused), "load").want(t, 0)
-			night(cut).want(t, 0)
-			p.has("t", cut+"\n")
-		}
+		p.weft("", "accept", askedRun(t, refused), "load").want(t, 0)
+		night(cut).want(t, 0)
+		p.has("t", cut+"\n")
 	}
 }
 

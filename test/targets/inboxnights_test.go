@@ -211,9 +211,14 @@ func (p *inboxPlay) compress() {
 	})
 }
 
-// sendTwin sends the rows of an earlier day under the date of this one.
+// sendTwin sends the rows of an earlier day under the date of this one. Equal files of one date would be a question.
 func (p *inboxPlay) sendTwin() {
-	p.withFile(func(f *inboxFile) bool { return !strings.Contains(f.name, dateOf(p.night)) }, func(f *inboxFile) {
+	isNewTonight := func(f *inboxFile) bool {
+		return !slices.ContainsFunc(p.files, func(other *inboxFile) bool {
+			return strings.Contains(other.name, dateOf(p.night)) && bytes.Equal(csvOf(other.rows), csvOf(f.rows))
+		})
+	}
+	p.withFile(isNewTonight, func(f *inboxFile) {
 		p.note("%s gets a twin", f.name)
 		p.send(&inboxFile{name: p.newFile().name, rows: f.rows})
 	})

@@ -26,6 +26,8 @@ func TestHalfWrittenFileIsLoadedWhenItIsComplete(t *testing.T) {
 	n.put("in/1.csv", "id,day,amount\n1,2026-03-01,1.00\n")
 	n.loadsInbox(0, "1 new")
 	n.put("in/2.csv", "id,day,amount\n2,2026-03-02,2.00\n3,2026-0")
+	n.loadsInbox(1, "seems to be cut off")
+	n.put("in/2.csv", "id,day,amount\n2,2026-03-02,2.00\n3,2026-0\n")
 	n.loadsInbox(3, "2.csv, line 3")
 	n.Expect(allIDs, "1")
 	n.put("in/2.csv", "id,day,amount\n2,2026-03-02,2.00\n3,2026-03-02,3.00\n")
