@@ -33,7 +33,7 @@ const zeroOnlyNull zeroPolicy = "only null"
 
 // policyForOtherSystems is the policy for dates that do not stay in MySQL. Only Sqoop sets TakesWallClocks.
 func (r *Reader) policyForOtherSystems() zeroPolicy {
-	isOwnJob := r.Setup.Dialect == plugins.DialectNative && !r.Setup.TakesWallClocks
+	isOwnJob := plugins.RulesOf(r.Setup.Dialect, "mysql") == "" && !r.Setup.TakesWallClocks
 	if isOwnJob && r.config.mayKeepDates && r.zeroPolicy() == zeroNull {
 		return zeroOnlyNull
 	}
