@@ -2,6 +2,8 @@ package plan
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
@@ -22,8 +24,11 @@ func refuseMisnamedMasks(spec *job.Spec, source withSource) error {
 			"the new column %q looks like a mask of %q, but the target would also get that column unchanged", mask, original)
 	}
 	if copied, masked := transforms.FindClearCopy(); copied != "" {
-		hint := remedy.Hint("each expression reads the row of the source, so mask the value in that of %s too. To copy the clear values, add %s",
-			copied, renaming(spec, masked, masked))
+		confirm := remedy.Hint("add %s", renaming(spec, masked, masked))
+		if !slices.ContainsFunc(transforms.Columns, func(c plugins.Column) bool { return strings.EqualFold(c.Name, masked) }) {
+			confirm = remedy.Hint("keep %s, and replace that expression by %s", masked, renaming(spec, masked, copied))
+		}
+		hint := remedy.Hint("each expression reads the row of the source, so mask the value in that of %s too. To copy the clear values, %s", copied, confirm)
 		return fault.Fatal(plugins.ReasonHiddenValues, hint, "the job masks %q, but column %q would get its clear values", masked, copied)
 	}
 	if constant, original := transforms.FindMisspelledConstant(); constant != "" {

@@ -127,7 +127,8 @@ func (p *Program) FindClearCopy() (copied, masked string) {
 			continue
 		}
 		mask := slices.IndexFunc(p.lineage, func(l lineage) bool { return l.source == source })
-		if mask >= 0 && p.callsHidingFunction(mask) && !p.steps.Renames(p.source[source].Name) {
+		isMasked := mask >= 0 && p.callsHidingFunction(mask) || p.masked[source] != "" && p.isHidden[source] // also by a hash, or under another name
+		if isMasked && !p.steps.Renames(p.source[source].Name) {
 			return p.Columns[i].Name, p.source[source].Name
 		}
 	}

@@ -26,11 +26,14 @@ func TestClearCopyOfAMaskedColumnIsRefused(t *testing.T) {
 	for _, column := range []string{"tel=phone", "n=upper(trim(`phone`))"} {
 		dbrig.Says(t, []string{"copy", source, "-", "--mask=phone", "--column", column}, 2, "would get its clear values", "--rename phone=phone")
 	}
+	dbrig.Says(t, []string{"copy", source, "-", "--column=phone=md5(phone)", "--column=tel=phone"}, 2, "would get its clear values", "--rename phone=phone")
+	dbrig.Says(t, []string{"copy", source, "-", "--column=hidden=mask(phone)", "--drop=phone", "--column=tel=phone"}, 2, "would get its clear values", "--rename phone=tel")
 	for row, flags := range map[string][]string{
+		"1,a,1,x": {"--column=hidden=mask(phone)", "--rename=phone=tel"},
 		"1,x,1,a": {"--mask=phone", "--column=tel=phone", "--rename=phone=phone"},
 		"1,x,1,x": {"--mask=phone", "--column=tel=mask(phone)"},
 		"1,x,1,1": {"--mask=phone", "--column=digits=length(phone)"},
-		"661,1,a": {"--column=phone=md5(phone)", "--column=tel=phone"},
+		"661,1,a": {"--column=phone=md5(phone)", "--column=tel=phone", "--rename=phone=phone"},
 	} {
 		dbrig.Says(t, append([]string{"copy", source, "-"}, flags...), 0, row)
 	}
