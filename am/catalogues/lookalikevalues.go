@@ -2,11 +2,9 @@ package catalogues
 
 import (
 	"context"
-	"io"
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/transform/hiddenvalues"
@@ -65,46 +63,45 @@ func (c *valueCheck) compare(ctx context.Context, r *hidingRule, name string) (i
 			if isTwin(columns, originals, name) {
 				return true, nil
 			}
-			holders = append(holders, holder{t, hidden})
+			holders = append(holders, holder{t, []plugins.Column{hidden}})
 		}
 	}
 	if holders == nil {
 		return true, nil
 	}
 	if shown.Kind == plugins.KindBool { // a flag such as "sends mail"
-		return slices.ContainsFunc(holders, func(h holder) bool { return h.column.Kind == plugins.KindBool }), nil
+		return slices.ContainsFunc(holders, func(h holder) bool { return h.columns[0].Kind == plugins.KindBool }), nil
 	}
-	return c.compareValues(ctx, holder{c.table, shown}, holders)
+	return c.compareValues(ctx, holder{c.table, []plugins.Column{shown}}, holders)
 }
 
-// holder is a table with one of its columns.
-type holder struct {
-	table  job.Table
-	column plugins.Column
-}
+// suspectRows limits what is read of a column that its name accuses.
+const suspectRows = 1_000_000
 
+// compareValues takes holders with one column each.
 func (c *valueCheck) compareValues(ctx context.Context, shown holder, hidden []holder) (isSuspect bool, _ error) {
-	comparison := hiddenvalues.NewComparison()
-	if err := c.readValues(ctx, shown, comparison.AddShown); err != nil {
+	index, _, err := c.indexValues(ctx, hidden)
+	if err != nil {
 		return true, err
 	}
-	if !comparison.HasShownValues() {
+	comparisons, err := c.compareWith(ctx, index, shown, suspectRows)
+	if err != nil {
+		return true, err
+	}
+	if !comparisons[0].HasShownValues() {
 		c.hasEmptyColumn = true
 		return !c.canWait, nil
 	}
-	for _, h := range hidden {
-		if h.column.Kind != plugins.KindString && shown.column.Kind != plugins.KindString { // other salaries are as secret
-			return true, nil
-		}
-		if err := c.readValues(ctx, h, comparison.AddHidden); err != nil {
-			return true, err
-		}
+	column := shown.columns[0]
+	isNoText := func(h holder) bool { return h.columns[0].Kind != plugins.KindString }
+	if isNoText(shown) && slices.ContainsFunc(hidden, isNoText) { // other salaries are as secret
+		return true, nil
 	}
-	switch comparison.Verdict() {
+	switch comparisons[0].Verdict() {
 	case hiddenvalues.Copied:
-		c.evidence = shown.column.Name + " has some of the hidden values"
+		c.evidence = column.Name + " has some of the hidden values"
 	case hiddenvalues.SameForm:
-		c.evidence = shown.column.Name + " has values of the same form"
+		c.evidence = column.Name + " has values of the same form"
 	case hiddenvalues.Unrelated:
 		return false, nil
 	}
@@ -132,38 +129,4 @@ func isTwin(columns, originals []plugins.Column, hidden string) bool {
 		}
 	}
 	return hasAll || len(telling) > 0 && HasMost(names, telling)
-}
-
-// readValues passes the values of a column to add, until that returns false. It ignores the job's condition.
-func (o Options) readValues(ctx context.Context, h holder, add func(string) bool) (err error) {
-	one, err := o.Spec.ForTable(h.table)
-	if err != nil {
-		return err
-	}
-	columns := []plugins.Column{h.column}
-	reader, err := one.NewPlainReader(ctx, o.Registry, o.Run, columns)
-	if err != nil {
-		return err
-	}
-	defer job.Close("reader", reader, &err)
-	splits, _, err := abilities.OfReader(reader).RowSelector.SelectRows(ctx, plugins.RowSelection{}) // NewPlainReader promises one
-	if err != nil {
-		return err
-	}
-	b := plugins.NewBatch(columns)
-	for _, split := range splits {
-		for err = reader.Open(ctx, split, ""); err == nil; {
-			b.Reset(columns)
-			err = reader.Read(ctx, b)
-			for row := 0; err == nil && row < b.Rows; row++ {
-				if v := &b.Columns[0]; !v.IsNull(row) && !add(string(plugins.AppendText(nil, v, row, plugins.AnyScale))) {
-					return nil
-				}
-			}
-		}
-		if err != io.EOF {
-			return err
-		}
-	}
-	return nil
 }

@@ -1,6 +1,7 @@
 package catalogues
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -13,7 +14,7 @@ import (
 )
 
 // GuardTables is RefuseLeaks for the list of a run. It also gives a Refusal to each new table that would show a column
-// which the job hides in another table. The other tables go on, except in the first run of a job.
+// which the job hides in another table, or values that it hides. The other tables go on, except in the first run of a job.
 func GuardTables(ctx context.Context, o Options, root checkpoint.Root, list *checkpoint.TableList) error {
 	members, err := searchLeaks(ctx, o, o.Spec.ForTables(list.Tables))
 	if err != nil {
@@ -22,7 +23,8 @@ func GuardTables(ctx context.Context, o Options, root checkpoint.Root, list *che
 	if err := refuseRenamedTables(ctx, o, root, list); err != nil {
 		return err
 	}
-	if !HidesInRules(o.Spec) {
+	comparesValues := ComparesValues(o.Spec, o.Registry)
+	if !HidesInRules(o.Spec) && !comparesValues {
 		return nil
 	}
 	known, err := root.KnownTables(ctx, o.Spec.SeriesName())
@@ -35,6 +37,9 @@ func GuardTables(ctx context.Context, o Options, root checkpoint.Root, list *che
 		if err := g.check(ctx, &list.Tables[i]); err != nil {
 			return err
 		}
+	}
+	if comparesValues {
+		return cmp.Or(g.refuseCopiedValues(ctx), ctx.Err())
 	}
 	return ctx.Err()
 }
@@ -117,7 +122,7 @@ func (g newTableGuard) judgeValues(ctx context.Context, t *job.Table, columns ma
 }
 
 // judgeFirstRun refuses a whole job that hides a column in only some of several similar files, topics or the like. Such a
-// job may get a new machine and a new target each night. Of an SQL database, the client compares samples instead.
+// job may get a new machine and a new target each night. Of an SQL database, refuseCopiedValues looks at the values instead.
 func (g newTableGuard) judgeFirstRun(t job.Table, found *lookalike) error {
 	text, hint := found.text("table "+t.Name), found.advice(g.Spec, t)
 	switch {

@@ -57,7 +57,10 @@ func ListForRun(ctx context.Context, o Options, root checkpoint.Root) (*checkpoi
 			return nil, err
 		}
 		if !mayExist || lists == mostLists {
-			return list, catalogues.GuardTables(ctx, catalogues.Options(o), root, list)
+			if err := catalogues.GuardTables(ctx, catalogues.Options(o), root, list); err != nil {
+				return list, err
+			}
+			return list, catalogues.NoteCompared(ctx, catalogues.Options(o), root, list)
 		}
 		lister.Log = slog.New(slog.DiscardHandler) // the first list has logged the warnings
 	}

@@ -119,7 +119,7 @@ func tablesToPlan(ctx context.Context, op *operation.Op, open *job.Spec, pattern
 // guardPlannedTables refuses what a local run would refuse for its hidden columns. It sets the Refusal of single tables in list.
 func guardPlannedTables(ctx context.Context, op *operation.Op, open *job.Spec, list *openrun.Tables) error {
 	o := op.CatalogueOptions(op.Pooled(open))
-	if !catalogues.HidesInRules(open) {
+	if !catalogues.HidesInRules(open) && !catalogues.ComparesValues(open, op.Registry) {
 		return catalogues.RefuseLeaks(ctx, o, o.Spec.ForTables(list.List))
 	}
 	return op.WithRoot(ctx, operation.Place{Backend: operation.Local}, func(root checkpoint.Root) error {

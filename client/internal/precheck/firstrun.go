@@ -1,6 +1,7 @@
 package precheck
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -25,11 +26,11 @@ import (
 // The tables of a job fail one by one, so that a schema change in one does not stop the others. A new job is different: a failure
 // is then most likely a mistake in the job, and its correction should find the target untouched.
 
-// CheckFirstRun looks at all tables of a new job before the first one is written. hasNewID says that weft
+// CheckFirstRun looks at all tables of a new command before the first one is written. hasNewID says that weft
 // has made the run id for this start.
 func CheckFirstRun(ctx context.Context, op *operation.Op, root checkpoint.Root, run string, spec *job.Spec, hasNewID bool) error {
 	open := op.Pooled(spec)
-	if !open.HasTables() || open.Dialect != plugins.DialectNative || !mayMissColumns(open) {
+	if !open.HasTables() || open.Dialect != plugins.DialectNative || !open.IsCommand() || !mayMissColumns(open) {
 		return nil
 	}
 	known, err := root.KnownTables(ctx, open.SeriesName())
@@ -43,14 +44,7 @@ func CheckFirstRun(ctx context.Context, op *operation.Op, root checkpoint.Root, 
 	if err != nil {
 		return ctx.Err() // the run reports why it cannot list its tables
 	}
-	sketches := sketchSources(ctx, op, source.ForTables(list))
-	if open.IsCommand() {
-		if err := refuseMistakes(sketches); err != nil {
-			return err
-		}
-	}
-	warnOfCopiedValues(ctx, op, sketches)
-	return ctx.Err()
+	return cmp.Or(refuseMistakes(sketchSources(ctx, op, source.ForTables(list))), ctx.Err())
 }
 
 // mayMissColumns reports whether a job names columns in a transform or a condition.

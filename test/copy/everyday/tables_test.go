@@ -37,9 +37,11 @@ func TestMistakeIsFoundBeforeTheFirstTable(t *testing.T) {
 		u.Says(2, "it copies no rows", "copy", source.URL(), target.URL(), "--schema-only", "--replace")
 		u.Says(0, "", "copy", source.URL(), target.URL(), "--schema-only")
 		target.Expect("SELECT count(*) FROM people", "0")
-		if said := u.Says(0, "--mask notes.note", "copy", source.URL(), target.URL(), "--mask", "*.email"); strings.Contains(said, "example.org") {
-			t.Errorf("the warning shows a value:\n%s", said)
+		if said := u.Says(2, "--mask notes.note", "copy", source.URL(), target.URL(), "--mask", "*.email"); strings.Contains(said, "example.org") {
+			t.Errorf("the refusal shows a value:\n%s", said)
 		}
+		target.Expect("SELECT count(*) FROM people", "0")
+		u.Says(0, "", "copy", source.URL(), target.URL(), "--mask", "*.email", "--mask", "notes.note")
 	})
 }
 

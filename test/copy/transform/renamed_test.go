@@ -83,6 +83,7 @@ func TestARenamedTableWaitsForTheJob(t *testing.T) {
 func TestACopiedTableIsFoundWithoutTheStateFolder(t *testing.T) {
 	s, target := newLoggedSite(t, customers...), newLoggedSite(t)
 	s.duplicate("customer", "supplier")
+	s.exec("UPDATE supplier SET mail = 'sales@supplier.example'") // the first run would refuse the addresses of the customers
 	command := []string{"sync", s.url(), target.url(), "--mask=customer.mail"}
 	s.weft(command...).Want(t, 0)
 	s.duplicate("customer", "backup")
