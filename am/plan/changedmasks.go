@@ -16,7 +16,8 @@ import (
 )
 
 // refuseChangedMasks keeps an append, an upsert or an increment from mixing clear and masked values in one column. It only
-// warns if the user has confirmed the column, or if the old rows may be those of another job.
+// warns if the user has confirmed the column. If the old rows may be those of another job, the two may take turns for
+// good, so the answer lasts.
 func refuseChangedMasks(ctx context.Context, o Options, s withSplits) error {
 	last := s.sync.ChangedMasks()
 	if last == nil {
@@ -29,8 +30,11 @@ func refuseChangedMasks(ctx context.Context, o Options, s withSplits) error {
 	var texts, columns []string
 	var confirmations []plugins.Advice
 	for _, c := range changes {
+		if s.sync.MayShareSource() && o.Spec.AcceptsColumn(question.MixedMasks, c.column) {
+			continue
+		}
 		isConfirmed := transform.Steps(o.Spec.Transforms).Renames(c.column) || o.Spec.AcceptsColumn(question.ChangedMask, c.column)
-		if s.sync.MayShareSource() || isConfirmed {
+		if isConfirmed {
 			s.addFindings([]plugins.Finding{{Severity: plugins.Warn, Key: "transform", Text: c.text}})
 			continue
 		}
@@ -44,6 +48,9 @@ func refuseChangedMasks(ctx context.Context, o Options, s withSplits) error {
 	refusal := oldValuesError(strings.Join(texts, "; "),
 		remedy.Hint("use the masks of the last run, or load a new target. If you have corrected the old rows, or they may stay as they are, run once with %s",
 			remedy.Join(" ", confirmations...)))
+	if s.sync.MayShareSource() {
+		return question.MixedMasks.AboutColumns(columns, texts).Mark(refusal)
+	}
 	return question.ChangedMask.AboutColumns(columns, texts).Mark(refusal)
 }
 

@@ -15,7 +15,7 @@ func TestAcceptedColumnBesideAMaskLasts(t *testing.T) {
 	n.run(sync...).want(t, 0)
 	n.exec(n.source, "ALTER TABLE people ADD COLUMN login text; UPDATE people SET login = email")
 	n.refused(2, sync...)
-	n.accept("copy").want(t, 0, "all later runs copy login of this table without a mask")
+	n.accept("copy").want(t, 0, "all later runs copy login without a mask")
 
 	n.exec(n.source, "ALTER TABLE people ADD COLUMN contact text; UPDATE people SET contact = email")
 	n.run(sync...).want(t, 2, "weft accept ", "contact would reach")
@@ -25,7 +25,7 @@ func TestAcceptedColumnBesideAMaskLasts(t *testing.T) {
 	}
 	n.exec(n.source, "ALTER TABLE people ADD COLUMN contact text; UPDATE people SET contact = email")
 	n.refused(2, sync...)
-	n.accept("copy").want(t, 0, "copy contact of")
+	n.accept("copy").want(t, 0, "copy contact without")
 	n.run(sync...).want(t, 0)
 }
 
@@ -50,6 +50,22 @@ func TestAcceptedNewTableBesideAMask(t *testing.T) {
 			n.exec(n.source, copyOf("guests"))
 			n.run(sync...).want(t, 1, "weft accept ", "the new table guests")
 		})
+	}
+}
+
+func TestAcceptedMasksOfTwoJobsInOneTable(t *testing.T) {
+	n := newNightShift(t)
+	n.exec(n.source, people)
+	load := func(flags ...string) []string {
+		return append([]string{"copy", n.source + "/people", n.target + "/people", "--upsert"}, flags...)
+	}
+	masked := load("--where", "id > 10", "--mask", "email")
+	n.run(load("--where", "id <= 10")...).want(t, 0)
+	n.refused(2, masked...)
+	n.hasRows(n.target+"/people", 10)
+	n.accept("mix").want(t, 0, "all later runs write email")
+	for range 2 {
+		n.run(masked...).want(t, 0).lacksText(t, "clear values")
 	}
 }
 

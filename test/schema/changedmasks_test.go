@@ -55,7 +55,8 @@ func TestChangedMaskPassesAfterAnotherJobOrRelease(t *testing.T) {
 	source, target := newPhones(t), dbrig.NewSQLite(t)
 	source.CopyTo(target, 0)
 	newPhones(t).Exec("UPDATE t SET id = 2").CopyTo(target, 0, "--append", "--mask=phone")
-	source.Exec("UPDATE t SET id = 3").CopySays(target, 0, "may keep clear values", "--append", "--mask=phone", "--where=id = 3")
+	source.Exec("UPDATE t SET id = 3").CopySays(target, 2, "may keep clear values", "--append", "--mask=phone", "--where=id = 3")
+	source.CopySays(target, 0, "may keep clear values", "--append", "--mask=phone", "--where=id = 3", "--rename=phone=phone")
 	source.Exec("UPDATE t SET id = 4").CopySays(target, 2, "adds clear values", "--append")
 	target.Exec("UPDATE _weft_synced SET position = json_remove(position, '$.masks')") // as in weft 0.7.0
 	source.CopyTo(target, 0, "--append", "--column=n=NULL")

@@ -4,13 +4,17 @@ package question
 const (
 	ShownColumn Kind = "shown-column"
 	ChangedMask Kind = "changed-mask"
+	MixedMasks  Kind = "mixed-masks"
 )
 
 var maskKinds = map[Kind]guard{
 	ShownColumn: {AllLoads, []answer{{name: "copy", effect: func(q Question) string {
-		return "all later runs copy " + q.Subject + " of this table without a mask"
+		return "all later runs copy " + q.Subject + " without a mask"
 	}}}},
 	ChangedMask: {NextLoad, []answer{{name: "keep", effect: func(q Question) string {
 		return "the next run writes " + q.Subject + " as the job says now. The old values that it does not overwrite stay as they are"
+	}}}},
+	MixedMasks: {AllLoads, []answer{{name: "mix", effect: func(q Question) string {
+		return "all later runs write " + q.Subject + " as the job says, beside rows that were written with other masks"
 	}}}},
 }
