@@ -35,6 +35,7 @@ type detachedRequest struct {
 	StateDir, Program            string
 	Principal, Keytab, ProxyUser string
 	Secrets                      map[string]string
+	HasClientTLS                 bool // see Client.WithClientTLS
 
 	// Spec is the job as it was loaded, so a later change of its file has no effect. It is nil for a resume.
 	Spec        *job.Spec
@@ -76,7 +77,7 @@ func detach(ctx context.Context, env *operation.Env, r detachedRequest) (*Run, e
 	who := env.Config.Credentials
 	r.Process, r.Environ, r.Defines, r.StateDir, r.Program = os.Environ(), env.Config.Environ, env.Defines, env.StateDir, env.Config.Program
 	r.Principal, r.Keytab, r.ProxyUser = who.Principal, who.Keytab, who.ProxyUser
-	r.Start.Detach, r.Resume.Detach = false, false
+	r.Start.Detach, r.Resume.Detach, r.HasClientTLS = false, false, env.Config.Protect != nil
 	answer, err := r.send(ctx)
 	if err != nil {
 		return nil, exported(err)
@@ -186,6 +187,9 @@ func (r *detachedRequest) begin(ctx context.Context, more []plugins.Plugin) (*Ru
 		Principal: r.Principal, Keytab: r.Keytab, ProxyUser: r.ProxyUser, Plugins: more})
 	if err != nil {
 		return nil, err
+	}
+	if r.HasClientTLS {
+		c = c.WithClientTLS()
 	}
 	if r.Spec != nil {
 		j := publicJob(&jobload.Job{Name: r.Spec.Name, Diagnostics: convertDiagnostics[Diagnostic](r.Diagnostics), Spec: r.Spec,
