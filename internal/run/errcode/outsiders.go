@@ -14,10 +14,12 @@ import (
 // The cause and the hint of a result may quote rows, also in the words of a server. So these texts take nothing from them.
 // They have only fixed words, codes, counts and the run id.
 func ForOutsiders(r *job.Result) (cause, hint string) {
-	switch r.State {
-	case job.StateSucceeded:
+	switch {
+	case r.State == job.StateSucceeded:
 		return "", ""
-	case job.StateKilled:
+	case r.Reason == job.ReasonRunTimeout:
+		cause = RunTimeout + ": " + MeaningOf(RunTimeout)
+	case r.State == job.StateKilled:
 		cause = "the run was killed"
 	default:
 		code := OfReason(r.Reason)

@@ -22,4 +22,8 @@ func TestOutsidersSeeNoValue(t *testing.T) {
 			t.Errorf("%s: got %q and %q, want %q", state, cause, hint, want)
 		}
 	}
+	r.State, r.Reason = job.StateKilled, job.ReasonRunTimeout
+	if cause, _ := ForOutsiders(r); !strings.HasPrefix(cause, RunTimeout) {
+		t.Errorf("a run that took too long says %q", cause)
+	}
 }

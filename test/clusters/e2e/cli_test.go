@@ -73,12 +73,12 @@ func TestRunSeenFromOutside(t *testing.T) {
 	})
 
 	logs := r.Weft(t, apart(staging, "logs", "outside")...)
-	logs.Want(t, 0, "=== ", "_000001 stderr ===", "container granted")
+	logs.Want(t, 0, "=== ", "_000001 stdout ===", "container granted")
 	if strings.Contains(logs.Stdout, "End of LogType") {
 		t.Errorf("the NodeManager's frame is part of the log:\n%s", logs.Stdout)
 	}
 	one := r.Weft(t, apart(staging, "logs", app, "--container", strings.Replace(app, "application", "container", 1)+"_01_000001", "--grep", "granted")...)
-	one.Want(t, 0, "_000001 stderr ===", "container granted")
+	one.Want(t, 0, "_000001 stdout ===", "container granted")
 
 	r.Weft(t, apart(staging, "kill", "outside", "--reason", "enough seen")...).Want(t, 7, "KILLED  outside", "error[E7002]", "enough seen")
 	submit.Wait(t).Want(t, 7, "RUNNING", "KILLED  outside", "enough seen")
@@ -89,7 +89,7 @@ func TestRunSeenFromOutside(t *testing.T) {
 	if err != nil || !strings.Contains(string(stored), `"KILLED"`) {
 		t.Errorf("the run folder says %s, %v", stored, err)
 	}
-	r.Weft(t, apart(staging, "logs", "outside", "--grep", "granted")...).Want(t, 0, "_000001 stderr ===", "container granted")
+	r.Weft(t, apart(staging, "logs", "outside", "--grep", "granted")...).Want(t, 0, "_000001 stdout ===", "container granted")
 	if all := r.Weft(t, apart(staging, "logs", "outside", "--all")...); strings.Contains(all.Stdout, fmt.Sprintf("%q", password)) {
 		t.Errorf("the password is in the logs:\n%s", all.Stdout)
 	}

@@ -85,7 +85,7 @@ func TestFederatedSite(t *testing.T) {
 		t.Errorf("the staging folder has the programs %s", got)
 	}
 
-	call("logs", "load", "--all", "--wait", rig.Timeout.String()).Want(t, 0, "_000001 stderr ===", "container granted", "_000002 launch_container.sh ===")
+	call("logs", "load", "--all", "--wait", rig.Timeout.String()).Want(t, 0, "_000001 stdout ===", "container granted", "_000002 launch_container.sh ===")
 	if got := r.Names(t, "/tmp/indexed/"+second.Superuser()); fmt.Sprint(got) != "[bucket-own]" {
 		t.Errorf("the NodeManager has written its logs to %v", got)
 	}

@@ -56,7 +56,7 @@ func TestLogs(t *testing.T) {
 	w := r.Start(t, rig.Call{Args: []string{"submit", job.File(t), "--run-id", "logged", "-o", "json"}})
 	app := w.Application(t, r, "logged")
 	w.Containers(t, r, app, 1)
-	want := []string{"_000001 stderr ===", "container granted"}
+	want := []string{"_000001 stdout ===", "container granted"}
 	running := r.Weft(t, "logs", "logged")
 	if running.Want(t, 0, want...); running.Stderr != "" {
 		t.Errorf("not all logs are read: %s", running.Stderr)

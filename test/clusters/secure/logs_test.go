@@ -25,7 +25,7 @@ func TestLogsAndPage(t *testing.T) {
 	w.Containers(t, r, app, 1)
 	logs := []string{"logs", "logged", "--grep", "container granted"}
 	w.Until(t, rig.Timeout, "logs of "+app, func(context.Context) error {
-		if got := r.Run(t, as(t, logs, ticket)); got.Code != 0 || !strings.Contains(got.Stdout, "_000001 stderr ===") {
+		if got := r.Run(t, as(t, logs, ticket)); got.Code != 0 || !strings.Contains(got.Stdout, "_000001 stdout ===") {
 			return fmt.Errorf("exit code %d: %s%s", got.Code, got.Stdout, got.Stderr)
 		}
 		return nil
@@ -36,7 +36,7 @@ func TestLogsAndPage(t *testing.T) {
 	})
 	w.Signal(t, os.Interrupt)
 	w.Wait(t).Want(t, 130)
-	r.Run(t, as(t, logs, ticket)).Want(t, 0, "_000001 stderr ===", "container granted")
+	r.Run(t, as(t, logs, ticket)).Want(t, 0, "_000001 stdout ===", "container granted")
 }
 
 var errNoPage = errors.New("no such page yet")

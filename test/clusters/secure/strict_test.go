@@ -81,7 +81,7 @@ func TestLogsFromNodesThatRequireKerberos(t *testing.T) {
 	if _, err := page(t.Context(), "http://"+nodes[0].HTTP+"/ws/v1/node/info", ""); !strings.Contains(fmt.Sprint(err), "401") {
 		t.Errorf("the NodeManager does not ask for a login: %v", err)
 	}
-	r.Run(t, withKeytab(h, "alice", "logs", "logged")).Want(t, 0, "_000001 stderr ===", "container granted")
+	r.Run(t, withKeytab(h, "alice", "logs", "logged")).Want(t, 0, "_000001 stdout ===", "container granted")
 	w.Signal(t, os.Interrupt)
 	w.Wait(t).Want(t, 130)
 }
