@@ -36,7 +36,7 @@ func TestCopyOverSFTP(t *testing.T) {
 	p := newPipeUser(t)
 	replace := append(login("--writer"), "copy", "-", url, "--replace")
 	p.weft(numberedRows(1000), replace...).want(t, 0)
-	p.weft(numberedRows(10), replace...).want(t, 2, "has only 10 rows", "at least 1000")
+	p.weft(numberedRows(10), replace...).want(t, 2, "replace the 1000 rows", "by only 10 rows")
 	setModes(t, folder+"/orders.csv", 0o600)
 	p.weft(numberedRows(500), replace...).want(t, 0)
 	haveMode(t, folder+"/orders.csv", 0o600)
