@@ -100,9 +100,6 @@ func planChanges(ctx context.Context, o Options, made *Result, source []plugins.
 				remedy.By.To("log"), remedy.Reader("changes", "FORMAT")))
 	case database != nil:
 		recent, p.plan.ComparedBecause, err = p.choose(ctx, names, database.Shared())
-		if p.plan.ComparedBecause != keyMayRepeat { // such a table has always been compared
-			p.target.ProtectArchive()
-		}
 	case logged != nil && !p.settings.HasColumn():
 		p.plan.ComparedBecause = "the table is not synced by log"
 	default:
@@ -142,9 +139,12 @@ func (p changePlanner) choose(ctx context.Context, names []string, reader *sqlre
 	case p.IsAfterSnapshot:
 		return nil, "the snapshot of the run is older than a new position would be", nil
 	}
-	stored, err := p.storedPosition(ctx, reader)
+	stored, keyMayRepeat, err := p.positionAndKey(ctx, reader)
 	if err != nil {
 		return nil, "", err
+	}
+	if !keyMayRepeat { // such a table has always been compared, as those above
+		p.target.ProtectArchive()
 	}
 	newest, why, err := reader.FindNewest(ctx, column, p.settings)
 	if why != "" || err != nil {
@@ -187,18 +187,22 @@ func (p changePlanner) isComparisonDue(ctx context.Context, stored tablesync.Pos
 	return p.target.MayCompare(func(q question.Question) (*question.Choice, error) { return FindAnswer(ctx, p.Options, q) })
 }
 
-const keyMayRepeat = "the key may repeat in the source"
-
 // storedPosition is also invalid with a key that may repeat, because only a comparison would notice that.
 func (p changePlanner) storedPosition(ctx context.Context, reader any) (tablesync.Position, error) {
+	stored, _, err := p.positionAndKey(ctx, reader)
+	return stored, err
+}
+
+// positionAndKey also tells whether the key is what makes the position invalid.
+func (p changePlanner) positionAndKey(ctx context.Context, reader any) (_ tablesync.Position, keyMayRepeat bool, _ error) {
 	stored, err := p.target.StoredPosition(ctx)
 	if err != nil || stored.WhyInvalid != "" || p.target.Key() == nil {
-		return stored, err
+		return stored, false, err
 	}
 	if isUnique, err := p.isKeyUnique(ctx, reader); !isUnique {
-		return tablesync.Position{WhyInvalid: keyMayRepeat}, err
+		return tablesync.Position{WhyInvalid: "the key may repeat in the source"}, true, err
 	}
-	return stored, nil
+	return stored, false, nil
 }
 
 // databaseOf returns nil unless a reader reads an SQL database.

@@ -203,6 +203,8 @@ func TestAcceptedTakeOverOfAPartition(t *testing.T) {
 	n.refused(1, load("u", "1")...)
 	n.accept("take-over").want(t, 0, "the 2000 rows")
 	n.refused(1, load("u", "2")...)
+	n.refused(2, load("u", "1")...) // a take-over is still guarded against a mass delete
+	n.accept("delete").want(t, 0, "1999 of the 2000 rows")
 	n.run(load("u", "1")...).want(t, 0)
 	n.hasRows(n.dir+"/days/days", 2001)
 }

@@ -192,7 +192,7 @@ func TestAnswerSaysThatOnlyTheStateFolderHasIt(t *testing.T) {
 	n.keepsState = true
 	n.run(sync...).want(t, 0)
 	n.exec(n.source, "DELETE FROM t WHERE id > 5")
-	n.refused(1, sync...)
+	n.refused(2, sync...)
 	n.accept("delete").want(t, 0, "the answer holds only for runs with this state folder")
 }
 

@@ -29,7 +29,7 @@ func TestLoginsObeyTheTLSOfPsqlAndMysql(t *testing.T) {
 	s := newShop(t)
 	home, target := t.TempDir(), s.postgresURL(s.dwh)
 	rows := write(t, filepath.Join(home, "rows.csv"), "id\n1\n")
-	foreignCA := cluster.NewTLSAddress(t).CAFile
+	foreignCA := servers.MariaDB(t).CAFile // each server has an authority of its own
 	withPsql := func(environ string, args ...string) ran {
 		return weftAt(t, home, strings.Fields("PGPASSWORD="+cluster.DatabasePassword+" "+environ), args...)
 	}
@@ -58,7 +58,7 @@ func TestLoginsObeyTheTLSOfPsqlAndMysql(t *testing.T) {
 	s.has("SELECT count(*) FROM t", "1")
 
 	// An impostor would accept a login without a password, as this server accepts guest.
-	write(t, filepath.Join(home, ".my.cnf"), "[client]\npassword="+copyPassword+"\nssl-verify-server-cert\nssl-ca="+foreignCA+"\n")
+	write(t, filepath.Join(home, ".my.cnf"), "[client]\npassword="+copyPassword+"\nssl-verify-server-cert\nssl-ca="+s.postgres.CAFile+"\n")
 	for _, source := range []string{s.url, strings.Replace(s.url, "copier", "guest", 1)} {
 		if r := weftAt(t, home, nil, "head", source+"/orders"); r.code == 0 || !strings.Contains(r.stderr, unknown) {
 			t.Errorf("%s: exit code %d:\n%s", source, r.code, r.stderr)

@@ -13,7 +13,7 @@ func TestRetryReplacesTheLinkedTablesAgain(t *testing.T) {
 		"CREATE TABLE items (id int PRIMARY KEY CHECK (id > 0), of_order int REFERENCES orders)")
 	night := func(run string) ran { return s.weft("copy", "shop", "dwh", "--replace", "--run-id", run) }
 	night("monday").want(t, 3)
-	s.exec("UPDATE items SET id = 1", "INSERT INTO orders VALUES (101, '', 1)", "INSERT INTO items VALUES (2, 101)", "DELETE FROM events")
+	s.exec("UPDATE items SET id = 1", "INSERT INTO orders VALUES (101, '', 1)", "INSERT INTO items VALUES (2, 101)", "DELETE FROM events LIMIT 1")
 	night("monday").want(t, 0, "plans 2 tables again")
 	s.hasOrders("orders")
 	s.has("SELECT count(*) FROM events", "2")

@@ -8,7 +8,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
-	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -58,12 +57,8 @@ var deleteHint = remedy.Hint("no row is deleted. To give up the rows that the so
 
 // askAboutArchive returns the question. deleted is 0 if the number of rows is unknown.
 func (t Target) askAboutArchive(deleted int64, hint plugins.Advice) error {
-	rows := "any rows"
-	if deleted > 0 {
-		rows = phrase.Plural(int(deleted), "row")
-	}
 	refusal := fault.Fatal(plugins.ReasonMassDelete, hint,
-		"the sync would delete %s of %s that the source lacks, and the syncs of an earlier release have kept such rows", rows, t.info().Name)
+		"the sync would delete the rows of %s that the source lacks, and the syncs of an earlier release have kept such rows", t.info().Name)
 	return question.ArchivedRows.About("").Counting(deleted, 0).Mark(refusal)
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
-	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -79,40 +78,9 @@ func EnoughRowsFor(oldRows int64) int64 {
 	return (oldRows + 1) / 2
 }
 
-// Shortfall has the tables, folders or partitions for which a replacement would be a mass delete.
-type Shortfall struct {
-	Parts []string
-	// oldRows is negative if they cannot be counted.
-	oldRows, newRows int64
-}
-
-// Add notes a part with its rows before and after the run.
-func (s *Shortfall) Add(name string, oldRows, newRows int64) {
-	s.Parts = append(s.Parts, name)
-	s.oldRows += oldRows
-	s.newRows += newRows
-}
-
-// Question returns what a person must answer before the run may go on.
-func (s Shortfall) Question() question.Question {
-	return question.MassDelete.About("").Counting(max(s.oldRows-s.newRows, 0), max(s.oldRows, 0))
-}
-
-// Refusal returns the error of the run. The source may have its rows at the next try.
-func (s Shortfall) Refusal() error {
-	name, old, fresh := s.Parts[0], "the "+phrase.Plural(int(s.oldRows), "row"), "only "+phrase.Plural(int(s.newRows), "row")
-	if len(s.Parts) > 1 {
-		name += " and " + phrase.Plural(len(s.Parts)-1, "other partition")
-	}
-	if s.oldRows < 0 {
-		old = "the rows, which cannot be counted,"
-	} else if s.oldRows >= question.MostCounted {
-		old = fmt.Sprintf("the %d or more rows", s.oldRows)
-	}
-	if s.newRows == 0 {
-		fresh = "none"
-	}
-	return job.LateSource.Mark(massDeleteRefusal(remedy.Hint("its rows are unchanged. %s", massDeleteAdvice), "the run would replace %s of %s by %s", old, name, fresh))
+// RefuseReplacement returns the error of a run that would replace too many rows. The source may have its rows at the next try.
+func RefuseReplacement(cause string) error {
+	return job.LateSource.Mark(massDeleteRefusal(remedy.Hint("its rows are unchanged. %s", massDeleteAdvice), "%s", cause))
 }
 
 // checkDeletes refuses a sync that is a mass delete.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"math"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -107,23 +109,54 @@ func (r *Run) refuseMassDeleteAtCommit(ctx context.Context) error {
 
 // refuseMassDelete judges each part that the run replaces, and asks one question about all that would lose too much.
 func (r *Run) refuseMassDelete(ctx context.Context, list func(context.Context) ([]oldrows.Part, error)) error {
-	var short tablesync.Shortfall
+	var short shortfall
 	err := retry.Insist(ctx, r.Log, oldRowsDeadline, "count the rows that the run replaces", func(ctx context.Context) error {
-		short = tablesync.Shortfall{}
+		short = shortfall{}
 		parts, err := list(ctx)
 		for i := 0; i < len(parts) && err == nil; i++ {
 			err = r.judgePart(ctx, parts[i], &short)
 		}
 		return err
 	})
-	if err != nil || short.Parts == nil {
+	if err != nil || short.parts == nil {
 		return err
 	}
-	return r.ask(ctx, short.Question(), short.Refusal())
+	q := question.MassDelete.About("").Counting(max(short.oldRows-short.newRows, 0), max(short.oldRows, 0))
+	return r.ask(ctx, q, tablesync.RefuseReplacement(short.String()))
+}
+
+// shortfall has the tables, folders or partitions for which a replacement would be a mass delete.
+type shortfall struct {
+	parts []string
+	// oldRows is negative if they cannot be counted.
+	oldRows, newRows int64
+}
+
+func (s *shortfall) add(name string, oldRows, newRows int64) {
+	s.parts = append(s.parts, name)
+	s.oldRows += oldRows
+	s.newRows += newRows
+}
+
+func (s *shortfall) String() string {
+	name, old, fresh := s.parts[0], "the "+phrase.Plural(int(s.oldRows), "row"), "only "+phrase.Plural(int(s.newRows), "row")
+	if len(s.parts) > 1 {
+		name += " and " + phrase.Plural(len(s.parts)-1, "other partition")
+	}
+	if s.newRows == 0 {
+		fresh = "none"
+	}
+	if s.oldRows < 0 {
+		return fmt.Sprintf("the run would replace the rows of %s by %s, and the old rows cannot be counted", name, fresh)
+	}
+	if s.oldRows >= question.MostCounted {
+		old = fmt.Sprintf("the %d or more rows", s.oldRows)
+	}
+	return fmt.Sprintf("the run would replace %s of %s by %s", old, name, fresh)
 }
 
 // judgePart adds a part to the shortfall if replacing it would be a mass delete.
-func (r *Run) judgePart(ctx context.Context, part oldrows.Part, short *tablesync.Shortfall) error {
+func (r *Run) judgePart(ctx context.Context, part oldrows.Part, short *shortfall) error {
 	least := tablesync.LeastForMassDelete(part.NewRows)
 	if part.NewRows > 0 && (r.hasOtherFilter() || 0 <= part.Expected && part.Expected < least) {
 		return nil
@@ -138,7 +171,7 @@ func (r *Run) judgePart(ctx context.Context, part oldrows.Part, short *tablesync
 	// A target that cannot be counted is no evidence. But a pipe does not show that it is complete, and no rows empty any table.
 	isInDoubt := rows < 0 && (r.Spec.ReadsPipe() || part.NewRows == 0 && plugins.RemovalOf(r.committer).Extent == plugins.RemovesAll)
 	if rows >= least || isInDoubt {
-		short.Add(part.Name, rows, part.NewRows)
+		short.add(part.Name, rows, part.NewRows)
 	}
 	return err
 }
@@ -162,8 +195,8 @@ func (r *Run) hasOtherFilter() bool {
 func (r *Run) wholeTarget() oldrows.Part {
 	info := plugins.TargetInfoOf(r.committer)
 	whole := oldrows.Part{Name: cmp.Or(info.Sync.Name, info.Target.Name, "the target"), Expected: -1, Count: r.countOldRows}
-	if len(info.Part) > 0 {
-		whole.Name = "the part " + info.Part.String() + " of " + whole.Name
+	if info.Folder == nil { // the name of a folder has its part
+		whole.Name = info.Part.Of(cmp.Or(info.Target.Name, whole.Name))
 	}
 	if r.load != nil && r.load.last != nil && info.Removal.Extent != plugins.RemovesSome {
 		whole.Expected = r.load.last.RowsLeft()

@@ -115,7 +115,7 @@ func TestCommandInAHintRunsIfThePasswordIsTheNameOfTheUser(t *testing.T) {
 	home, sync := t.TempDir(), "weft sync "+source.URL()+"/t "+target.URL()+"/t"
 	inShell(t, home, 0, sync)
 	source.Exec("DELETE FROM t WHERE id > 1")
-	out := inShell(t, home, 1, sync)
+	out := inShell(t, home, 2, sync)
 	hinted := regexp.MustCompile(`weft mass-delete allow .*`).FindString(out)
 	if hinted == "" {
 		t.Fatalf("the refusal has no command:\n%s", out)
@@ -139,7 +139,7 @@ func TestHintForATableThatCannotBeSwappedWorks(t *testing.T) {
 func TestTakeOverOfCopiedFilesIsGuardedAgainstAMassDelete(t *testing.T) {
 	home := t.TempDir()
 	inShell(t, home, 0, "(echo id; seq 2000) >a.csv && weft copy a.csv ./out/")
-	if out := inShell(t, home, 1, "(echo id; seq 10) >a.csv && weft sync a.csv ./out/ --take-over"); !strings.Contains(out, "--allow-mass-delete") {
+	if out := inShell(t, home, 2, "(echo id; seq 10) >a.csv && weft sync a.csv ./out/ --take-over"); !strings.Contains(out, "--allow-mass-delete") {
 		t.Errorf("want the refusal of a mass delete:\n%s", out)
 	}
 	inShell(t, home, 0, "weft sync a.csv ./out/ --take-over --allow-mass-delete")
