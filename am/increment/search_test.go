@@ -34,7 +34,7 @@ func TestSecondRun(t *testing.T) {
 		"a renamed job":               {settings{}, settings{job: "nightly"}, refused},
 		"the first positionName":      {settings{}, settings{PositionName: "p"}, continues},
 		"another positionName":        {settings{PositionName: "p"}, settings{PositionName: "q"}, beginsAgain},
-		"a name and a wide condition": {settings{PositionName: "p"}, settings{PositionName: "p", Regions: "ab"}, continues},
+		"a name and a wide condition": {settings{PositionName: "p"}, settings{PositionName: "p", Regions: "ab"}, refused},
 		"a name and another target":   {settings{PositionName: "p"}, settings{PositionName: "p", Target: "archive"}, refused},
 	} {
 		t.Run(name, func(t *testing.T) {

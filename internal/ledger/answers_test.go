@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
@@ -16,11 +17,11 @@ func TestAnswerHoldsForWhatThePersonHasSeen(t *testing.T) {
 	}
 	end := func(h *Head) { h.EndAnswers("job", "day 1", given) }
 	for name, tt := range map[string]struct {
-		seen, asked question.Question
-		part        string
-		age         time.Duration
-		since       func(*Head)
-		want        bool
+		seen, asked  question.Question
+		part, answer string
+		age          time.Duration
+		since        func(*Head)
+		want         bool
 	}{
 		"the same":             {seen: deletes(600), asked: deletes(600), part: "day 1", want: true},
 		"a tenth more":         {seen: deletes(600), asked: deletes(660), part: "day 1", want: true},
@@ -39,19 +40,20 @@ func TestAnswerHoldsForWhatThePersonHasSeen(t *testing.T) {
 		"column, next day":     {seen: rename, asked: rename, part: "day 2", want: true},
 		"column, other job":    {seen: rename, asked: rename, since: load(Committed, "other", ""), want: true},
 		"another column":       {seen: rename, asked: question.RenamedColumn.About("c")},
-		"drained, a year":      {seen: emptied, asked: emptied, age: 365 * 24 * time.Hour, since: end, want: true},
+		"drained, a year":      {seen: emptied, asked: emptied, answer: question.Drained, age: 365 * 24 * time.Hour, since: end, want: true},
+		"always, a year":       {seen: deletes(600), asked: deletes(1000), answer: question.Always, part: "day 2", age: 365 * 24 * time.Hour, since: end, want: true},
 		"carried out at first": {seen: question.DeletedRows.About(""), asked: question.DeletedRows.About(""), part: "day 1"},
 	} {
 		h := new(Head)
-		h.PutAnswer(Answer{Choice: tt.seen.Choose("yes"), Series: "job", Part: "day 1", Given: given})
+		h.PutAnswer(Answer{Choice: tt.seen.Choose(cmp.Or(tt.answer, "yes")), Series: "job", Part: "day 1", Given: given})
 		if tt.since != nil {
 			tt.since(h)
 		}
 		if got := h.FindAnswer(tt.asked, "job", tt.part, given.Add(tt.age)) != nil; got != tt.want {
 			t.Errorf("%s: the answer holds: %v, want %v", name, got, tt.want)
 		}
-		if h.FindAnswer(tt.asked, "other", tt.part, given) != nil {
-			t.Errorf("%s: the answer holds for another job", name)
+		if got := h.FindAnswer(tt.asked, "other", tt.part, given) != nil; got != (tt.answer == question.Always) {
+			t.Errorf("%s: the answer holds for another job: %v", name, got)
 		}
 	}
 }
