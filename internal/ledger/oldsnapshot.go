@@ -16,7 +16,7 @@ func (d *decision) oldSnapshot() *Verdict {
 	case e.State == Committed, e.HasBegunCommit, e.IsDirect: // an earlier try has replaced the rows, so this one must end its work
 		return nil
 	}
-	if own == nil {
+	if own == nil || d.TakesOver && own.Reads != d.Reads { // the day has the rows of another source, and a person has given them up
 		return nil
 	}
 	later := d.findLast(func(l *Load) bool { return l.State == Committed && l.Reads == d.Reads && d.IsLaterDay(l) })

@@ -42,7 +42,7 @@ func TestOwnersTableNumbersTheRowsOfEachDay(t *testing.T) {
 			load(0, "2 written", "20260301", "--replace")
 			load(0, "2 written", "20260302", "--replace")
 			source.Exec("DELETE FROM orders WHERE id = 1")
-			load(0, "1 written", "20260301", "--replace")
+			load(0, "1 written", "20260301", "--replace", "--allow-older")
 			load(2, "does not fit", "march", "--replace") // MySQL would take it for 0
 			target.Expect("SELECT dt, twice FROM t ORDER BY dt, id", "20260301|4", "20260302|2", "20260302|4")
 			target.Expect("SELECT count(DISTINCT n) FROM t", "3")
