@@ -72,7 +72,7 @@ func compareAPI(t *testing.T, release string) {
 	}
 }
 
-// unusableNames lists released names that have changed, but that no other module could use. The file gives the reasons.
+// unusableNames lists released names that have changed, but that no program which follows the manual has used. The file gives the reasons.
 func unusableNames(t *testing.T, file string) []string {
 	t.Helper()
 	text, err := os.ReadFile(file)
