@@ -15,6 +15,8 @@ type proposal struct {
 	// location is where the job would continue, and restart where it would read lost rows again. found is the fingerprint
 	// of the positions.
 	location, restart, found string
+	// leavesRows says that a restart would double the rows that the target still has.
+	leavesRows bool
 }
 
 func (p *proposal) Unwrap() error { return p.error }
@@ -48,6 +50,9 @@ func Answer(ctx context.Context, o Options, choice question.Choice) error {
 		return fault.Fatal(plugins.ReasonPosition, "run the job again", "the position or the target has changed since the question")
 	}
 	if choice.Answer == question.Restart || choice.Answer == question.Reload {
+		if p.leavesRows {
+			return fault.Fatal(plugins.ReasonPosition, "delete them, and answer again", "the target still has some rows, which the next run would double")
+		}
 		p.location = p.restart
 	}
 	_, _, err = setPosition(ctx, o, p.location, &p.found)

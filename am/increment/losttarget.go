@@ -21,7 +21,7 @@ import (
 type expectation struct {
 	// hasTable says that the table exists, and hasRows that the part of this run has rows.
 	hasTable, hasRows bool
-	// lastRows is the number of rows that the last run has written there.
+	// lastRows is the number of rows that the last run with rows has written there.
 	lastRows int64
 }
 
@@ -33,7 +33,7 @@ func (s *search) expect(loads []load) (e expectation) {
 		if l.Kind == job.SetByHand && l.selectsSame() {
 			e, hadRows = expectation{}, false
 		}
-		if l.inTarget && l.isOneRun() && l.hasRows() && l.mayOverlap() {
+		if l.inTarget && l.isOneRun() && l.hasWritten() {
 			e.lastRows = l.Rows
 		}
 		if l.hasWritten() {
@@ -67,45 +67,51 @@ func (s *search) checkLost(ctx context.Context, loads []load) error {
 	if !e.hasTable || s.Stream.Source.Reread == plugins.RereadNothing || isAsInSqoop {
 		return nil
 	}
-	var loss string
+	var found loss
 	err := s.Spec.WithWriter(s.Registry, s.Run, s.Log, func(w plugins.Writer) (err error) {
-		loss, err = s.findLoss(ctx, abilities.OfWriter(w), e)
+		found, err = s.findLoss(ctx, abilities.OfWriter(w), e)
 		return err
 	})
-	if err != nil || loss == "" {
+	if err != nil || found.text == "" {
 		return err
 	}
 	if isDrained, err := s.isDrained(ctx); isDrained || err != nil {
 		return err
 	}
-	return s.refuseLoss(loss, loads)
+	return s.refuseLoss(found, loads)
 }
 
-// findLoss describes how the target falls short of an expectation; "" if it does not.
-func (s *search) findLoss(ctx context.Context, writer *abilities.Writer, e expectation) (string, error) {
+// loss is how a target falls short of an expectation. Its text is empty if it does not.
+type loss struct {
+	text string
+	// leavesRows says that the target still has rows which a run from the beginning would add again.
+	leavesRows bool
+}
+
+func (s *search) findLoss(ctx context.Context, writer *abilities.Writer, e expectation) (loss, error) {
 	if finder := writer.MissingFinder; finder != nil {
 		if name, err := finder.FindMissing(ctx); name != "" || err != nil {
-			return name + " is missing", err
+			return loss{text: name + " is missing"}, err
 		}
 	}
 	info := plugins.TargetInfoOf(writer)
 	if info.FindRows == nil || !e.hasRows {
-		return "", nil
+		return loss{}, nil
 	}
-	loss := " is missing or empty"
+	found := loss{text: fullName(s.Stream.Target) + " is missing or empty"}
 	isLost, err := info.IsWiped(ctx)
 	if !isLost && err == nil {
-		loss = " has lost most rows of the last run"
+		found = loss{fullName(s.Stream.Target) + " has lost most rows of the last run", info.Delivery.Repeat == plugins.RepeatDoubles}
 		isLost, err = jobledger.HasLostMostRows(ctx, s.Spec, writer, e.lastRows)
 	}
 	if err != nil && !s.Spec.Setting.RequireEmptyTarget && plugins.ClassOf(err) != plugins.Transient {
 		s.Log.Debug("the account need not be able to read its target", "err", err)
-		return "", nil
+		return loss{}, nil
 	}
 	if !isLost {
-		return "", err
+		return loss{}, err
 	}
-	return fullName(s.Stream.Target) + loss, err
+	return found, err
 }
 
 // isDrained reports whether a person has said that the target is emptied on purpose.
@@ -127,10 +133,10 @@ func isDrainedBy(choice *question.Choice) bool {
 }
 
 // refuseLoss asks what becomes of the lost rows. If the job has a target for each day, only the rows of this day are lost.
-func (s *search) refuseLoss(loss string, loads []load) error {
+func (s *search) refuseLoss(lost loss, loads []load) error {
 	written := filter(loads, load.hasWritten)
 	here := filter(written, func(l load) bool { return l.inTarget })
-	p := &proposal{location: s.Location, found: s.found}
+	p := &proposal{location: s.Location, found: s.found, leavesRows: lost.leavesRows}
 	reload := remedy.Hint("%s lets the next run start from the beginning", s.resetCommand())
 	position, isNewest := s.Location, true
 	if len(here) > 0 && len(here) < len(written) && s.namesTime(fullName(s.Stream.Target)) {
@@ -141,8 +147,11 @@ func (s *search) refuseLoss(loss string, loads []load) error {
 	if s.hidesColumn() {
 		position, reload = "POSITION", remedy.Hint("%s says how to read the rows again", s.Spec.Command("position show"))
 	}
+	if lost.leavesRows {
+		reload = remedy.Hint("to load the rows again, first delete those that are left. Then %s", reload)
+	}
 	p.error = s.object(remedy.Hint("%s. If the old rows are not needed, %s continues after them", reload, s.setCommand(position)),
-		"%s, but earlier runs have written the rows up to %s: this run would add only the newer ones", loss, position)
+		"%s, but earlier runs have written the rows up to %s: this run would add only the newer ones", lost.text, position)
 	if !isNewest { // an earlier position would also read the rows of other targets again
 		return s.propose(question.MissingRows, s.Location, p.error)
 	}

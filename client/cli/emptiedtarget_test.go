@@ -63,6 +63,17 @@ func TestTargetThatHasLostMostRowsIsAQuestion(t *testing.T) {
 	n.hasRows(n.target+"/t", 1103)
 }
 
+func TestReloadDoublesNoRowThatIsLeft(t *testing.T) {
+	n, next := newIncrementShift(t, "--append")
+	n.exec(n.target, "DELETE FROM t WHERE id > 3")
+	n.run(next()...).want(t, 2, "first delete those that are left")
+	n.accept("reload").want(t, 2, "would double")
+	n.exec(n.target, "DELETE FROM t")
+	n.accept("reload").want(t, 0)
+	n.run(next()...).want(t, 0)
+	n.hasRows(n.target+"/t", 2002)
+}
+
 func TestRepeatedRunIDNoticesThatMostRowsAreGone(t *testing.T) {
 	n := newNightShift(t)
 	n.keepsState = true

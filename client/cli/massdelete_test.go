@@ -180,6 +180,9 @@ func TestGuardCountsTheRowsThatAStatementDeletes(t *testing.T) {
 	appendAfter("part = 'a'").want(t, 2, "the 1000 rows of", "by only 2 rows")
 	p.hasRows(table, 1010)
 	appendAfter("part = 'b'").want(t, 0)
+	unknown := []string{"copy", p.db + "/t", p.db + "/a", "--append", "--columns=id", "--writer", "preSql=DELETE FROM a AS x WHERE x.id > 0"}
+	p.weft("", append(unknown, "--where=id < 0")...).want(t, 2, "by none")
+	p.has("a", pipedRows)
 	appendAfter("id < 2000").want(t, 0) // a clean-up of old rows
 	p.weft("", "copy", p.db+"/a", table, "--append", "--allow-mass-delete").want(t, 2, "the job removes no rows")
 }

@@ -36,9 +36,8 @@ const oldRowsDeadline = time.Hour
 func (r *Run) guardsRemoval(ctx context.Context, at plugins.Emptying) (bool, error) {
 	spec, info := r.Spec.Accepting(r.accepted()...), plugins.TargetInfoOf(r.committer)
 	removal := info.Removal
-	namesNoRows := removal.Statements != "" && removal.Extent != plugins.RemovesAll && removal.Condition == ""
 	switch {
-	case cmp.Or(info.Delivery.Empties, plugins.EmptiesAtCommit) != at, !ledger.RemovesRecentRows(removal), namesNoRows:
+	case cmp.Or(info.Delivery.Empties, plugins.EmptiesAtCommit) != at, !ledger.RemovesRecentRows(removal), removal.Extent == plugins.MayRemove:
 		return false, nil
 	case spec.IsOfOtherTool(), spec.Setting.Decisions.AllowMassDelete:
 		return false, nil
@@ -168,8 +167,9 @@ func (r *Run) judgePart(ctx context.Context, part oldrows.Part, short *shortfall
 	if rows < 0 {
 		rows = part.Expected
 	}
-	// A target that cannot be counted is no evidence. But a pipe does not show that it is complete, and no rows empty any table.
-	isInDoubt := rows < 0 && (r.Spec.ReadsPipe() || part.NewRows == 0 && plugins.RemovalOf(r.committer).Extent == plugins.RemovesAll)
+	// Rows that cannot be counted are no evidence. But a pipe does not show that it is complete, and a run without rows may empty
+	// any table, unless a condition limits what it removes.
+	isInDoubt := rows < 0 && (r.Spec.ReadsPipe() || part.NewRows == 0 && plugins.RemovalOf(r.committer).Condition == "")
 	if rows >= least || isInDoubt {
 		short.add(part.Name, rows, part.NewRows)
 	}
@@ -213,13 +213,16 @@ func (r *Run) countOldRows(ctx context.Context, most int64) (int64, error) {
 	}
 	rows, err := info.CountRemoved(ctx, most)
 	isCounted := rows == 0 || rows > 0 && info.Folder == nil
-	if err != nil || isCounted || info.Removal.Extent != plugins.RemovesAll {
+	if err != nil || isCounted {
 		return rows, err
 	}
 	if rows < 0 && info.FindRows != nil {
 		if found, err := info.FindRows(ctx); err == nil && found == "" {
 			return 0, nil
 		}
+	}
+	if info.Removal.Extent != plugins.RemovesAll {
+		return -1, nil
 	}
 	return r.readOldRows(ctx, most)
 }

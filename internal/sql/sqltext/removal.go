@@ -56,8 +56,12 @@ func removalOf(text string, statement, all []token, table Table) plugins.Removal
 	for len(rest) > 0 && rest[0].is("from", "table", "only", "if", "exists", "low_priority", "quick", "ignore") {
 		rest = rest[1:]
 	}
-	name, rest := tableAt(rest)
-	isTarget := strings.EqualFold(name.Name, table.Name) && (name.Schema == "" || table.Schema == "" || strings.EqualFold(name.Schema, table.Schema))
+	namesTarget := func(list []token) bool {
+		name, _ := tableAt(list)
+		return strings.EqualFold(name.Name, table.Name) && (name.Schema == "" || table.Schema == "" || strings.EqualFold(name.Schema, table.Schema))
+	}
+	isTarget := namesTarget(rest) || statement[0].is("truncate", "drop") && slices.ContainsFunc(splitAt(rest, ","), namesTarget)
+	_, rest = tableAt(rest)
 	switch {
 	case !slices.ContainsFunc(statement, func(t token) bool {
 		return strings.Contains(strings.ToLower(t.text), strings.ToLower(table.Name)) && t.kind != stringKind

@@ -20,6 +20,7 @@ func TestRemovalBy(t *testing.T) {
 		"CREATE TABLE IF NOT EXISTS orders (id INT REFERENCES a ON DELETE CASCADE)": {},
 		"truncate `Orders`;":                                       all,
 		"-- start again\nDELETE FROM shop.orders":                  all,
+		"TRUNCATE items, shop.orders CASCADE":                      all,
 		"DELETE FROM orders WHERE 1=1":                             all,
 		"DROP TABLE IF EXISTS orders; CREATE TABLE orders (a INT)": all,
 		"DELETE FROM orders WHERE day = 'a;b' ; SET x = 1":         where("day = 'a;b'", false),

@@ -53,7 +53,7 @@ var incrementKinds = map[Kind]guard{
 			if q.Count > 0 { // only an inbox counts
 				return "the next run loads " + q.files() + " again"
 			}
-			return "the next run loads the lost rows again, and an append doubles those that the target still has"
+			return "the next run loads the lost rows again"
 		}},
 		{name: Continue, effect: says("the job goes on with the new rows, and never loads those that the target has lost")},
 		{name: Drained, lasts: true, effect: says("the target is emptied on purpose, so all later runs of this job load only the new rows")},
