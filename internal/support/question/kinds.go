@@ -75,7 +75,7 @@ type answer struct {
 	lasts bool
 }
 
-var kinds = joined(runKinds, incrementKinds, fileKinds, maskKinds)
+var kinds = joined(runKinds, incrementKinds, fileKinds, maskKinds, storeKinds)
 
 func joined(groups ...map[Kind]guard) map[Kind]guard {
 	all := map[Kind]guard{}
@@ -175,7 +175,7 @@ func (k Kind) Unit() string {
 		return "partitions"
 	case ChangedFiles, EmptiedTarget, StoppedCommit:
 		return "files"
-	case MassDrop:
+	case MassDrop, ForbiddenTables:
 		return "tables"
 	}
 	return "rows"

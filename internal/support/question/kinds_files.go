@@ -21,8 +21,10 @@ const (
 // Skips reports whether an answer leaves out what the evidence is about.
 func Skips(answer string) bool { return answer == Skip || answer == AlwaysSkip }
 
-// IsAboutEvidence reports whether questions of a kind come from evidence in the files of a source.
-func (k Kind) IsAboutEvidence() bool { return k != ChangedFiles && fileKinds[k].answers != nil }
+// IsAboutEvidence reports whether questions of a kind come from evidence in files or in a store.
+func (k Kind) IsAboutEvidence() bool {
+	return k != ChangedFiles && fileKinds[k].answers != nil || storeKinds[k].answers != nil
+}
 
 var fileKinds = map[Kind]guard{
 	ChangedFiles: {NextLoad, []answer{
@@ -37,7 +39,7 @@ var fileKinds = map[Kind]guard{
 		}},
 	}},
 	TotalRow: {NextLoad, []answer{
-		{name: Skip, effect: says("the next run leaves out the last row of each file, and refuses a file in which that is no total")},
+		{name: Skip, effect: says("the next run leaves out the last row of each file that ends with such a total")},
 		{name: AlwaysSkip, lasts: true, effect: says("all later runs leave out the last row of each file, and refuse a file in which that is no total")},
 		{name: Load, effect: says("the sum fits by chance, so the next run loads the last row")},
 		{name: AlwaysLoad, lasts: true, effect: says("the files of this job have no totals, so all later runs load the last row")},

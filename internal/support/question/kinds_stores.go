@@ -1,0 +1,59 @@
+package question
+
+// The kinds of questions about evidence in a database, a topic or a metastore.
+const (
+	OpenTransaction  Kind = "open-transaction"
+	ForgottenChanges Kind = "forgotten-changes"
+	UnsearchedKeys   Kind = "unsearched-keys"
+	UncheckedRows    Kind = "unchecked-rows"
+	PublishedStaging Kind = "published-staging"
+	BypassedPolicies Kind = "bypassed-policies"
+	ForbiddenTables  Kind = "forbidden-tables"
+)
+
+var storeKinds = map[Kind]guard{
+	OpenTransaction: {NextLoad, []answer{
+		{name: Load, effect: says("the next run reads each partition up to its first open transaction, and the target lacks the later records")},
+		{name: AlwaysLoad, lasts: true, effect: says("all later runs end at the first open transaction, and do not wait for it")},
+	}},
+	ForgottenChanges: {NextLoad, []answer{
+		{name: Load, effect: says("the next run begins with the records that the topic still has, and the target lacks each row that has not changed since")},
+		{name: AlwaysLoad, lasts: true, effect: says("the topic has all rows that count, so all later runs may fill an empty target from it")},
+	}},
+	UnsearchedKeys: {NextLoad, []answer{
+		{name: Load, effect: says("the next run upserts all rows, and of rows with one key the target keeps only one")},
+		{name: AlwaysLoad, lasts: true, effect: says("the key is unique, so later runs stop only if they find different rows with one key")},
+	}},
+	UncheckedRows: {NextLoad, []answer{
+		{name: Load, effect: says("the next run writes its rows, even if they violate these constraints")},
+		{name: AlwaysLoad, lasts: true, effect: says("the rows of this job fulfil these constraints, so no later run asks about them")},
+	}},
+	PublishedStaging: {AllLoads, []answer{
+		{name: AlwaysLoad, lasts: true, effect: says("the subscribers skip tables that they do not know, so all later syncs may stage their rows there")},
+	}},
+	BypassedPolicies: {AllLoads, []answer{
+		{name: AlwaysLoad, lasts: true, effect: says("all later runs read the files of the table, without the row filters and the masks of Ranger")},
+	}},
+	ForbiddenTables: {AllLoads, []answer{{name: AlwaysSkip, lasts: true, effect: func(q Question) string {
+		return "all later runs go on without " + q.Subject + ", whose old rows stay in the target"
+	}}}},
+}
+
+// Asker is a reader or a writer that refuses with questions of its own. Only the plan of a native job gives it the answers.
+// Anywhere else it must not ask, because nobody could answer.
+type Asker interface {
+	// UseAnswers precedes the methods that may ask. The function returns "" for an open question.
+	UseAnswers(answerTo func(Kind) string)
+}
+
+// Answers implements Asker for a plugin that embeds it.
+type Answers struct{ answerTo func(Kind) string }
+
+// UseAnswers implements Asker.
+func (a *Answers) UseAnswers(answerTo func(Kind) string) { a.answerTo = answerTo }
+
+// MustAsk reports whether the plugin may ask, and nobody has answered.
+func (a *Answers) MustAsk(kind Kind) bool { return a.answerTo != nil && a.answerTo(kind) == "" }
+
+// IsAnswered reports whether a person has answered.
+func (a *Answers) IsAnswered(kind Kind) bool { return a.answerTo != nil && a.answerTo(kind) != "" }
