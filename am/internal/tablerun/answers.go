@@ -82,6 +82,22 @@ func (r *Run) findStartWithAnswer(ctx context.Context, o increment.Options) (*in
 	return increment.FindStart(ctx, o)
 }
 
+// commitPastDeletedRows is commitUnits. If that misses rows in a target that is drained on purpose, it commits without them.
+func (r *Run) commitPastDeletedRows(ctx context.Context) error {
+	refusal := r.commitUnits(ctx)
+	q := question.Of(refusal)
+	if q == nil || q.Kind != question.DeletedRows {
+		return refusal
+	}
+	if err := r.ask(ctx, *q, refusal); err != nil {
+		return err
+	}
+	if err := retry.Insist(ctx, r.Log, step.PrepareDeadline, "accept the deleted rows", r.committer.RunTracker.AcceptDeleted); err != nil {
+		return err
+	}
+	return r.commitUnits(ctx)
+}
+
 // accepted returns the answers that the run has used.
 func (r *Run) accepted() []question.Choice {
 	if r.target == nil || r.plan == nil {

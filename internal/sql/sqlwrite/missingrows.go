@@ -2,6 +2,7 @@ package sqlwrite
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 
@@ -123,8 +124,8 @@ func (w *Writer) missesExactValues(ctx context.Context, s sqldb.Session, whole *
 }
 
 // checkRowsExist returns an error with ReasonGone if the table was emptied after the run committed rows.
-// It tolerates a consumer that deletes processed rows. If resumed is true, it also detects that
-// all rows of the run were deleted while the run was stopped.
+// Except in checkCount, it tolerates a consumer that deletes processed rows. If resumed is true, it also
+// detects that all rows of the run were deleted while the run was stopped.
 func (w *Writer) checkRowsExist(ctx context.Context, s sqldb.Session, units []plugins.Manifest, resumed bool) error {
 	if key, err := w.Migrator.ComparedKey(); key != nil || err != nil { // the merge counts its rows
 		return err
@@ -135,13 +136,40 @@ func (w *Writer) checkRowsExist(ctx context.Context, s sqldb.Session, units []pl
 		return err
 	}
 	committed, err := readCommittedRows(ctx, c, s, w.Setup.Run)
-	if err != nil || !committed.hasRows || committed.hadDeletions() {
+	record := run.RunRecord()
+	if err != nil || !committed.hasRows || record.Origin.Deleted {
 		return err
 	}
-	o := run.RunRecord().Origin
-	if o.Deleted {
+	if !committed.hadDeletions() {
+		err = w.checkNotEmptied(ctx, s, record.Origin, committed, units, resumed)
+	}
+	if err != nil || resumed || record.Before != sqldb.WasEmpty {
+		return err
+	}
+	return w.checkCount(ctx, units)
+}
+
+// maxCountedRows keeps checkCount cheap.
+const maxCountedRows = 1_000_000
+
+// checkCount ends a copy that needs an empty table. That table must have as many rows as the run has inserted, whatever has taken
+// some away: a DELETE, or a trigger that the server's counts do not show. A new table with one unit has had no time for that.
+func (w *Writer) checkCount(ctx context.Context, units []plugins.Manifest) error {
+	isCreated := w.Migrator.Plan != nil && w.Migrator.Plan.Creates
+	if !w.Setup.RequiresEmptyTarget || w.IrreversibleRows() == "" || isCreated && len(units) == 1 {
 		return nil
 	}
+	written := sqldb.RowsWritten(units)
+	rows, err := w.DB.CountRows(ctx, "1 = 1", min(written, maxCountedRows))
+	if err != nil || rows == min(written, maxCountedRows) {
+		return err
+	}
+	return w.missingRowsError(fmt.Sprintf("it has only %d of the %d rows that the run has inserted: a trigger or another program has taken the others", rows, written),
+		"remove that cause and what is there of the run, then %s moves all rows again")
+}
+
+// checkNotEmptied looks for a TRUNCATE, and for the deletion of all rows while the run was stopped.
+func (w *Writer) checkNotEmptied(ctx context.Context, s sqldb.Session, o sqldb.RunOrigin, committed committedRows, units []plugins.Manifest, resumed bool) error {
 	if resumed && w.rowsSeemGone(ctx, s, committed) {
 		return w.missingRowsError("none of the rows that the run had committed is there any more", "%s moves all rows again")
 	}

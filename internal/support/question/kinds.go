@@ -124,7 +124,8 @@ var runKinds = map[Kind]guard{
 	MassDrop: {NextLoad, []answer{{name: "drop", effect: func(q Question) string {
 		return fmt.Sprintf("the next run drops %d of the %d tables with all their rows: %s", q.Count, q.Total, q.Subject)
 	}}}},
-	DeletedRows:  {NoLoad, []answer{{name: "continue", effect: says("the run can continue after the deleted rows, and does not write them again")}}},
+	DeletedRows: {NoLoad, []answer{{name: "continue", effect: says("the run can continue after the deleted rows, and does not write them again")},
+		{name: Drained, lasts: true, effect: says("a trigger or a consumer takes rows out on purpose, so this run and all later ones of the job can end without them")}}},
 	LossyRebuild: {NextLoad, []answer{{name: "rebuild", effect: says("the next run builds the table anew with the rows of the source, and loses all that a rebuild cannot keep")}}},
 	RepeatedKeys: {NextLoadOfPart, []answer{{name: "merge", effect: func(q Question) string {
 		return "the next run keeps any one row of each key, and loses " + q.rows() + " with a repeated key"
