@@ -277,7 +277,7 @@ func (s *search) skipBackFills(ctx context.Context, staying []load) error {
 
 // refuseGap returns the error for a back-fill that begins above the position.
 func (s *search) refuseGap(l load, begin watermarks) error {
-	options := backFill(s.Spec, s.Location, begin.location())
+	options := s.rangeOptions(s.Spec, s.Location, begin.location())
 	return s.refusal(remedy.Hint("%s; load the gap first, with %s and a new run id. Then repeat this command",
 		remedy.NothingChanged, options),
 		"the back-fill of %s lies above the position, and there are rows between them", l.describe())

@@ -18,10 +18,7 @@ func (start *StartPoint) NoteColumnKind(p *job.Plan, reader plugins.Reader) erro
 	if reporter == nil || p.Increment == nil {
 		return nil
 	}
-	kind := reporter.IncrementKind().String()
-	if slices.Contains([]plugins.Kind{plugins.KindInt64, plugins.KindUint64, plugins.KindDecimal}, reporter.IncrementKind()) {
-		kind = "number"
-	}
+	kind := kindName(reporter.IncrementKind())
 	p.Increment.ColumnKind = kind
 	for _, earlier := range slices.Backward(start.History) {
 		if earlier.KeepsPosition {
@@ -33,6 +30,14 @@ func (start *StartPoint) NoteColumnKind(p *job.Plan, reader plugins.Reader) erro
 		break
 	}
 	return nil
+}
+
+// kindName returns the job.Increment.ColumnKind of a kind.
+func kindName(kind plugins.Kind) string {
+	if slices.Contains([]plugins.Kind{plugins.KindInt64, plugins.KindUint64, plugins.KindDecimal}, kind) {
+		return "number"
+	}
+	return kind.String()
 }
 
 func (s *search) kindRefusal(was, is string) error {

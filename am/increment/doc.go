@@ -47,12 +47,12 @@
 //	a later logical date has been loaded       no rows (olderday.go)
 //	otherwise                                  the rows above the position, after any back-fills there
 //
-// A run that reads the rows above the position needs a target that still fits it (changedtarget.go, losttarget.go).
+// A run that reads the rows above the position needs a target that still fits it (changedtarget.go, losttarget.go, lostranges.go).
 // Each run needs a state folder that agrees with the position in the record of the target (targetposition.go).
 //
 // Rows that commit late, and rows with NULL, are read by an upsert (lookback.go, outdatedrows.go, olderrows.go). Each run
 // counts the ranges of the last runs (laterows.go). If one has grown, an append adds the rows that the target shows to be late
-// (lateappends.go, movedrows.go), or else the run is refused.
+// (lateappends.go, movedrows.go), or else the run is refused. A position that is set keeps these ranges (keptranges.go).
 //
 // The positions in the state folder are a cache of those in the ledger of the target (ledger.go).
 //

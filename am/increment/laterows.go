@@ -40,9 +40,9 @@ type lateRows struct {
 	known *job.KnownRows
 	// outdated are those of its digests whose rows were written since. It is nil if that may be true of all.
 	outdated *rowdigest.List
-	// recent are the runs since the position was set, the newest first. The ranges of the counted ones must not have grown.
+	// recent are the runs of recentLoads. The ranges of the counted ones must not have grown.
 	recent, counted []earlierRun
-	// accept is the command that ends the counting of these runs.
+	// accept is the command that gives up the rows that are late by now.
 	accept remedy.Remedy
 }
 
@@ -52,27 +52,23 @@ type earlierRun struct {
 	rows sqlread.LocationRange
 	// read is at least the number of the rows of that range which runs have read. For an append it is exact.
 	read int64
+	// isCountedAnew says that read begins with the count of a job.KeptRanges.
+	isCountedAnew bool
 }
 
-// planLateRows sets s.late for a run that reads only the new rows. Jobs of other tools keep the result of their tool.
+// planLateRows sets s.late for a run that reads only the new rows.
 func (s *search) planLateRows(ctx context.Context, loads []load) error {
-	reader := abilities.OfReader(s.reader)
-	database, isSQL := reader.SQL, reader.SQL != nil
-	if !isSQL && reader.RangeCounter == nil || isSQL && database.Shared().Job.IgnoresLateRows() || !jobledger.SharesPositions(s.Spec) {
+	if !s.countsRanges() {
 		return nil
 	}
+	database := abilities.OfReader(s.reader).SQL
+	isSQL := database != nil
 	if isSQL && database.Shared().Job.LookBack != "" && !s.mergesRows() {
 		return fault.Fatal(plugins.ReasonConfig, remedy.JobHint("remove lookBack, or use %s into one lasting target", remedy.Upsert),
 			"the job cannot look back, because it would write those rows twice: it appends, removes rows, has a postSql, or has a date in the name of its target")
 	}
-	var recent []load // the newest first
-	for _, l := range slices.Backward(filter(loads, load.mayOverlap)) {
-		if l.Kind == job.SetByHand {
-			break
-		}
-		recent = append(recent, l)
-	}
-	s.late = &lateRows{hasLookBack: isSQL, mayLookBack: isSQL && s.mergesRows() && (len(recent) == 0 || recent[0].inTarget)}
+	recent := recentLoads(loads)
+	s.late = &lateRows{hasLookBack: isSQL, mayLookBack: isSQL && s.mayLookBackAfter(recent)}
 	if s.late.mayLookBack {
 		s.late.known = s.findKnownRows()
 		if err := s.findOutdatedRows(ctx, recent); err != nil {
@@ -87,6 +83,21 @@ func (s *search) planLateRows(ctx context.Context, loads []load) error {
 		s.late.accept = s.setCommand("POSITION")
 	}
 	return s.chooseCounted(ctx, recent)
+}
+
+// countsRanges reports whether the job looks for late rows. Jobs of other tools keep the result of their tool.
+func (s *search) countsRanges() bool {
+	reader := abilities.OfReader(s.reader)
+	canCount := reader.RangeCounter != nil
+	if reader.SQL != nil {
+		canCount = !reader.SQL.Shared().Job.IgnoresLateRows()
+	}
+	return canCount && jobledger.SharesPositions(s.Spec)
+}
+
+// mayLookBackAfter takes the result of recentLoads.
+func (s *search) mayLookBackAfter(recent []load) bool {
+	return s.mergesRows() && (len(recent) == 0 || recent[0].inTarget || recent[0].Kind == job.SetByHand)
 }
 
 // mergesRows reports whether a row that is read again takes the place of its first copy. That copy may be elsewhere if the
@@ -106,7 +117,10 @@ func (s *search) findFloor(ctx context.Context, recent []load) error {
 	}
 	floor := own.from
 	for _, l := range filter(recent, func(l load) bool { return !l.KeepsPosition }) {
-		if !l.inTarget {
+		if l.Kept != nil && l.Kept.Floor != nil { // it is below the ranges of all later runs
+			floor = watermarksOf(*l.Kept.Floor, s.Stream)
+		}
+		if !l.inTarget || l.Kind == job.SetByHand {
 			break
 		}
 		loaded, err := s.spanOf(ctx, l.from, l.until, l.Source)
@@ -128,7 +142,15 @@ func (s *search) chooseCounted(ctx context.Context, recent []load) error {
 	var repeated []span
 	budget := int64(maxRowsOfOthers)
 	addedLater := map[string]int64{}
+	var anew map[string]int64 // set for the runs before a position was set
 	for i, l := range recent {
+		if l.Kind == job.SetByHand {
+			anew = map[string]int64{}
+			for id, count := range l.Kept.Counts {
+				anew[id] = count + addedLater[id]
+			}
+			continue
+		}
 		loaded, err := s.spanOf(ctx, l.from, l.until, l.Source)
 		if err != nil {
 			return err
@@ -150,12 +172,17 @@ func (s *search) chooseCounted(ctx context.Context, recent []load) error {
 				addedLater[id] += rows
 			}
 		}
+		if count, isCounted := anew[l.ID()]; isCounted {
+			run.read, run.isCountedAnew = count, true
+		}
+		isLast := len(s.late.recent) == 0
 		s.late.recent = append(s.late.recent, run)
-		isTooLarge := l.RowsRead > maxRowsOfLast || i > 0 && l.RowsRead > budget
-		if l.RowsRead == 0 || isTooLarge || wasRepeated || !includes(l.relation) || len(s.late.counted) == maxCountedRuns {
+		isTooLarge := l.RowsRead > maxRowsOfLast || !isLast && l.RowsRead > budget
+		lacksCount := l.RowsRead == 0 || anew != nil && !run.isCountedAnew
+		if lacksCount || isTooLarge || wasRepeated || !includes(l.relation) || len(s.late.counted) == maxCountedRuns {
 			continue
 		}
-		if i > 0 {
+		if !isLast {
 			budget -= l.RowsRead
 		}
 		s.late.counted = append(s.late.counted, run)
@@ -246,10 +273,10 @@ func (start *StartPoint) missedRowsError(spec *job.Spec, grown []grownRange) err
 		q.Count += g.missed
 	}
 	run := job.WithoutTableRuns(l.describe())
-	options := backFill(spec, l.From, l.Until)
+	options := start.rangeOptions(spec, l.From, l.Until)
 	if start.IsHidden {
 		run = fmt.Sprintf("run %s (%s has its range)", job.WithoutTableRuns(l.Run), spec.Command("position show"))
-		options = backFill(spec, "AFTER", "UP_TO")
+		options = start.rangeOptions(spec, "AFTER", "UP_TO")
 	}
 	target := fullName(l.Target)
 	repair := remedy.Hint("if the source still has all rows of that range, remove them from %s, and load only that target with %s %s", target, options, remedy.AcceptDeleted)

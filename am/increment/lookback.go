@@ -95,7 +95,7 @@ func (start *StartPoint) ReadLateRows(ctx context.Context, l LookBack) error {
 	if err != nil {
 		return err
 	}
-	later, err := older.addLateRows(ctx, back, rows, waiting)
+	later, err := older.addLateRows(ctx, back, columns, rows, waiting)
 	l.Plan.Increment.RowsLookedBack = rows + waiting + later
 	return err
 }
@@ -120,10 +120,20 @@ func (l LookBack) takeDigests(ctx context.Context, next *job.KnownRows, columns 
 	return err
 }
 
+// comparableRows returns the known rows in the form of next. It returns nil if all rows of the look-back count as changed.
+func (start *StartPoint) comparableRows(next *job.KnownRows) *rowdigest.Set {
+	known, outdated := start.late.known, start.late.outdated
+	if known == nil || outdated == nil || known.AreLost || known.Key != next.Key || known.Transforms != next.Transforms {
+		return nil
+	}
+	return new(known.Doubt(*outdated).WithColumns(known.Columns, next.Columns))
+}
+
 // addLateRows returns how many rows it has added to the run. Without isExact, earlier runs may have read some of them.
 func (start *StartPoint) addLateRows(ctx context.Context, l LookBack, back sqlread.LocationRange, columns rowdigest.Columns) (rows int64, isExact bool, _ error) {
 	known, next, outdated := start.late.known, l.Plan.KnownRows, start.late.outdated
-	if known == nil || outdated == nil || known.AreLost || known.Key != next.Key || known.Transforms != next.Transforms {
+	earlier := start.comparableRows(next)
+	if earlier == nil {
 		if isAsRead, err := start.isAsRead(ctx, l.Database, back); err != nil {
 			return 0, false, err
 		} else if isAsRead {
@@ -132,7 +142,7 @@ func (start *StartPoint) addLateRows(ctx context.Context, l LookBack, back sqlre
 		rows, err := l.Database.LookBackAtAll(ctx, back)
 		return rows, known == nil && start.Location == "", err
 	}
-	comparison, err := l.Database.CompareLookBack(ctx, back, known.Doubt(*outdated).WithColumns(known.Columns, next.Columns), columns)
+	comparison, err := l.Database.CompareLookBack(ctx, back, *earlier, columns)
 	if err != nil {
 		return 0, false, err
 	}

@@ -2,6 +2,7 @@ package increment
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -15,14 +16,16 @@ import (
 )
 
 // A run that reads only the new rows needs a target that still has the old ones. This file asks about one that is missing, is
-// empty, or has lost most rows of the last run, in each mode of the writer.
+// empty, or has lost most rows of the last runs (lostranges.go), in each mode of the writer.
 
 // expectation says what the runs since the last weft position set have left in the target of this run.
 type expectation struct {
 	// hasTable says that the table exists, and hasRows that the part of this run has rows.
 	hasTable, hasRows bool
-	// lastRows is the number of rows that the last run with rows has written there.
-	lastRows int64
+	// runs are those that have moved the position since the last one into another target, and have rows in their ranges.
+	runs []load
+	// allRows counts the rows that any run has written, also before the position was set.
+	allRows int64
 }
 
 func (l load) hasWritten() bool { return l.hasRows() && l.Rows > 0 && l.mayOverlap() }
@@ -30,11 +33,15 @@ func (l load) hasWritten() bool { return l.hasRows() && l.Rows > 0 && l.mayOverl
 func (s *search) expect(loads []load) (e expectation) {
 	hadRows := false
 	for _, l := range loads {
-		if l.Kind == job.SetByHand && l.selectsSame() {
-			e, hadRows = expectation{}, false
+		if e.allRows += l.Rows; l.Kind == job.SetByHand && l.selectsSame() {
+			e, hadRows = expectation{allRows: e.allRows}, false
 		}
-		if l.inTarget && l.isOneRun() && l.hasWritten() {
-			e.lastRows = l.Rows
+		switch {
+		case l.KeepsPosition || !l.hasWritten():
+		case !l.inTarget || !l.isOneRun():
+			e.runs = nil
+		case l.rowsInRange() > 0:
+			e.runs = append(e.runs, l)
 		}
 		if l.hasWritten() {
 			e.hasTable, e.hasRows, hadRows = e.hasTable || l.Target.Name == s.Stream.Target.Name, e.hasRows || l.inTarget, true
@@ -84,7 +91,9 @@ func (s *search) checkLost(ctx context.Context, loads []load) error {
 // loss is how a target falls short of an expectation. Its text is empty if it does not.
 type loss struct {
 	text string
-	// leavesRows says that the target still has rows which a run from the beginning would add again.
+	// runs are those whose rows are lost, if the target has kept the older ones.
+	runs []load
+	// leavesRows says that the target still has rows which a new run of the lost ones would add again.
 	leavesRows bool
 }
 
@@ -101,8 +110,8 @@ func (s *search) findLoss(ctx context.Context, writer *abilities.Writer, e expec
 	found := loss{text: fullName(s.Stream.Target) + " is missing or empty"}
 	isLost, err := info.IsWiped(ctx)
 	if !isLost && err == nil {
-		found = loss{fullName(s.Stream.Target) + " has lost most rows of the last run", info.Delivery.Repeat == plugins.RepeatDoubles}
-		isLost, err = jobledger.HasLostMostRows(ctx, s.Spec, writer, e.lastRows)
+		found, err = s.findPartialLoss(ctx, writer, e)
+		isLost = found.text != ""
 	}
 	if err != nil && !s.Spec.Setting.RequireEmptyTarget && plugins.ClassOf(err) != plugins.Transient {
 		s.Log.Debug("the account need not be able to read its target", "err", err)
@@ -112,6 +121,30 @@ func (s *search) findLoss(ctx context.Context, writer *abilities.Writer, e expec
 		return loss{}, err
 	}
 	return found, err
+}
+
+// findPartialLoss counts the whole table if it cannot count the ranges of the last runs.
+func (s *search) findPartialLoss(ctx context.Context, writer *abilities.Writer, e expectation) (loss, error) {
+	if !slices.ContainsFunc(e.runs, load.isLarge) || !jobledger.KeepsEachRow(s.Spec, writer) {
+		return loss{}, nil
+	}
+	found := loss{text: fullName(s.Stream.Target) + " has lost most rows of the last run", leavesRows: s.delivery.Repeat == plugins.RepeatDoubles}
+	runs, left, err := s.findLostRuns(ctx, writer, e)
+	if err != nil {
+		s.Log.Debug("the last ranges cannot be counted in the target", "err", err)
+		if isLost, err := jobledger.HasLostMostRows(ctx, s.Spec, writer, e.runs[len(e.runs)-1].rowsInRange()); !isLost {
+			return loss{}, err
+		}
+		return found, nil
+	}
+	if len(runs) == 0 {
+		return loss{}, nil
+	}
+	if len(runs) > 1 {
+		found.text = fmt.Sprintf("%s has lost most rows of the last %d runs", fullName(s.Stream.Target), len(runs))
+	}
+	found.runs, found.leavesRows = runs, found.leavesRows && left > 0
+	return found, nil
 }
 
 // isDrained reports whether a person has said that the target is emptied on purpose.
@@ -139,8 +172,13 @@ func (s *search) refuseLoss(lost loss, loads []load) error {
 	p := &proposal{location: s.Location, found: s.found, leavesRows: lost.leavesRows}
 	reload := remedy.Hint("%s lets the next run start from the beginning", s.resetCommand())
 	position, isNewest := s.Location, true
-	if len(here) > 0 && len(here) < len(written) && s.namesTime(fullName(s.Stream.Target)) {
-		reload = remedy.Hint("a new run with %s %s reads the rows of this target again", backFill(s.Spec, here[0].From, here[len(here)-1].Until), remedy.AcceptDeleted)
+	left := "those that are left"
+	if len(lost.runs) > 0 && lost.runs[0].From != "" {
+		p.restart = lost.runs[0].From
+		reload = remedy.Hint("a new run with %s %s reads them again", s.rangeOptions(s.Spec, p.restart, s.Location), remedy.AcceptDeleted)
+		left += fmt.Sprintf(", whose %s is above %s", s.Stream.Source.Column, p.restart)
+	} else if len(here) > 0 && len(here) < len(written) && s.namesTime(fullName(s.Stream.Target)) {
+		reload = remedy.Hint("a new run with %s %s reads the rows of this target again", s.rangeOptions(s.Spec, here[0].From, here[len(here)-1].Until), remedy.AcceptDeleted)
 		p.restart = here[0].From
 		isNewest = !slices.ContainsFunc(written[len(written)-len(here):], func(l load) bool { return !l.inTarget || l.KeepsPosition })
 	}
@@ -148,7 +186,7 @@ func (s *search) refuseLoss(lost loss, loads []load) error {
 		position, reload = "POSITION", remedy.Hint("%s says how to read the rows again", s.Spec.Command("position show"))
 	}
 	if lost.leavesRows {
-		reload = remedy.Hint("to load the rows again, first delete those that are left. Then %s", reload)
+		reload = remedy.Hint("to load the rows again, first delete %s. Then %s", left, reload)
 	}
 	p.error = s.object(remedy.Hint("%s. If the old rows are not needed, %s continues after them", reload, s.setCommand(position)),
 		"%s, but earlier runs have written the rows up to %s: this run would add only the newer ones", lost.text, position)

@@ -144,6 +144,9 @@ func (o *olderRows) expectedOf(l earlierRun, back sqlread.LocationRange) []earli
 				l.read += later.RowsLookedBack
 			}
 		}
+		if !l.isCountedAnew && len(l.LateRows) == 0 { // it has read these rows outside of its range
+			l.read -= l.RowsLookedBack
+		}
 		l.rows.HasValues = true
 		return []earlierRun{l}
 	}
@@ -157,14 +160,18 @@ func (o *olderRows) expectedOf(l earlierRun, back sqlread.LocationRange) []earli
 }
 
 // addLateRows adds the rows without a mark to the run, or refuses it for a range that has grown. It follows the look-back, which
-// has added so many rows, and so many more that have waited for their value.
-func (o *olderRows) addLateRows(ctx context.Context, back sqlread.LocationRange, lookedBack, waiting int64) (int64, error) {
+// has added so many rows by the digests of some columns, and so many more that have waited for their value.
+func (o *olderRows) addLateRows(ctx context.Context, back sqlread.LocationRange, columns rowdigest.Columns, lookedBack, waiting int64) (int64, error) {
 	unread := -waiting
-	if o.last == nil { // the counted ranges reach into the look-back
-		unread -= lookedBack
-	}
 	for _, g := range o.grown {
 		unread += g.missed
+	}
+	if o.last == nil && unread > 0 { // the counted ranges reach into the look-back, but have no row with NULL
+		nulls, err := o.Database.CountChangedNulls(ctx, o.start.comparableRows(o.Plan.KnownRows), columns)
+		if err != nil {
+			return 0, err
+		}
+		unread -= max(0, lookedBack-nulls)
 	}
 	if unread > 0 {
 		return 0, o.start.missedRowsError(o.Spec, o.grown)

@@ -3,8 +3,12 @@ package increment
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
+	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/question"
@@ -73,7 +77,7 @@ func differences(s, other *job.Stream) string {
 
 // setCommand returns the command that lets the job continue after a location.
 func (s *search) setCommand(location string) remedy.Remedy {
-	return s.Spec.Remedy("position set", "--at", job.ShellWord(location), s.placeOptions())
+	return s.Spec.Remedy("position set", "--at", job.ShellWord(s.asOption(location)), s.placeOptions())
 }
 
 // resetCommand returns the command that lets the job begin again.
@@ -100,8 +104,33 @@ func (s *search) placeOptions() (options string) {
 	return options + "--state-dir " + job.ShellWord(cmp.Or(s.Root.Location, s.Root.Dir))
 }
 
-// backFill selects the rows above from, which may be empty, up to until. In a job with many tables it also selects the table.
-func backFill(spec *job.Spec, from, until string) plugins.Advice {
+// noteZone lets asOption convert the locations of a column of instants.
+func (s *search) noteZone() {
+	isInstant := func(n job.Increment) bool { return n.ColumnKind == plugins.KindTimestamp.String() }
+	hasInstants := func(p checkpoint.Position) bool { return slices.ContainsFunc(p.History, isInstant) }
+	if database := abilities.OfReader(s.reader).SQL; database != nil && slices.ContainsFunc(s.positions, hasInstants) {
+		s.zone = database.Shared().Setup.Zone
+	}
+}
+
+// asOption spells a location for --at, --from or --until. A location has an instant in UTC, but these options take it in the
+// job's time zone. An hour that the zone repeats needs the microseconds since 1970.
+func (start *StartPoint) asOption(location string) string {
+	const layout = "2006-01-02 15:04:05.999999"
+	at, err := time.Parse(layout, location)
+	if start.zone == nil || err != nil {
+		return location
+	}
+	text := at.In(start.zone).Format(layout)
+	if read, err := time.ParseInLocation(layout, text, start.zone); err != nil || !read.Equal(at) {
+		return strconv.FormatInt(at.UnixMicro(), 10)
+	}
+	return text
+}
+
+// rangeOptions select the rows above from, which may be empty, up to until. In a job with many tables they also select the table.
+func (start *StartPoint) rangeOptions(spec *job.Spec, from, until string) plugins.Advice {
+	from, until = start.asOption(from), start.asOption(until)
 	options := remedy.Hint("%s", remedy.Until.To(until))
 	if from != "" {
 		options = remedy.Hint("%s %s", remedy.From.To(from), options)

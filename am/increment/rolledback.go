@@ -32,7 +32,7 @@ func (s *search) checkRolledBack(loads []load) error {
 		return nil
 	}
 	refusal := s.object(remedy.Hint("a new run with %s %s reads them again. If they are not needed, %s continues without them",
-		backFill(s.Spec, missing[0].From, missing[len(missing)-1].Until), remedy.AcceptDeleted, s.setCommand(s.Location)),
+		s.rangeOptions(s.Spec, missing[0].From, missing[len(missing)-1].Until), remedy.AcceptDeleted, s.setCommand(s.Location)),
 		"%s was rolled back to a time before %s: this run would not read those rows again", fullName(s.Stream.Target), missing[0].describe())
 	return s.propose(question.MissingRows, s.Location, refusal)
 }

@@ -122,6 +122,7 @@ func newSearch(ctx context.Context, o Options, isForRun bool) (*search, error) {
 		return nil, errors.Join(err, s.reader.Close())
 	}
 	s.found = fingerprint(s.positions)
+	s.noteZone()
 	return s, nil
 }
 

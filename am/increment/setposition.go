@@ -24,7 +24,8 @@ func SetPosition(ctx context.Context, o Options, value string) (was string, p ch
 	return setPosition(ctx, o, value, nil)
 }
 
-// setPosition fails unless the positions still have the fingerprint seen, which may be nil.
+// setPosition fails unless the positions still have the fingerprint seen, which may be nil. With a fingerprint, the value is
+// a location already. It must not be converted again, because an instant would move by the job's time zone.
 func setPosition(ctx context.Context, o Options, value string, seen *string) (was string, p checkpoint.Position, err error) {
 	s, err := newSearch(ctx, o, false)
 	if err != nil || s == nil {
@@ -34,10 +35,16 @@ func setPosition(ctx context.Context, o Options, value string, seen *string) (wa
 	if s.ranges == nil {
 		return "", p, fault.Fatal(plugins.ReasonConfig, "", "plugin %s cannot set a position", o.Spec.Reader.Plugin)
 	}
-	if p.Location, err = s.locate(ctx, "--at", value); err != nil {
-		return "", p, err
+	if p.Location = value; seen == nil {
+		if p.Location, err = s.locate(ctx, "--at", value); err != nil {
+			return "", p, err
+		}
 	}
-	if err := s.findPosition(ctx); err != nil && plugins.ReasonOf(err) != plugins.ReasonPosition {
+	var kept *job.KeptRanges
+	if err = s.findPosition(ctx); err == nil {
+		kept, p.KnownRows, err = s.keepRanges(ctx, p.Location)
+	}
+	if err != nil && plugins.ReasonOf(err) != plugins.ReasonPosition {
 		return "", p, err
 	}
 	held, err := s.Root.Hold(ctx, o.Spec.Name, s.SourceKey, s.Stream, hold.Owner{Run: operator})
@@ -55,7 +62,8 @@ func setPosition(ctx context.Context, o Options, value string, seen *string) (wa
 	to := watermarksOf(p.Location, s.Stream)
 	s.Stream.Earlier = slices.DeleteFunc(slices.Clone(s.Stream.Earlier), func(step job.Step) bool { return watermarksOf(step.Location, s.Stream).exceeds(to) })
 	p.Run, p.Stream, p.History = operator, s.Stream, s.historyUpTo(to)
-	p.Append(job.Increment{Kind: job.SetByHand, Planned: time.Now().UTC(), From: s.Location, Until: p.Location, Source: historyFields(s.Stream.Source)})
+	p.Append(job.Increment{Kind: job.SetByHand, Planned: time.Now().UTC(), From: s.Location, Until: p.Location, Source: historyFields(s.Stream.Source),
+		Kept: kept})
 	if err := s.Root.SetPosition(ctx, o.Spec.Name, s.SourceKey, p); err != nil {
 		return "", p, err
 	}

@@ -1,6 +1,8 @@
 package increment
 
 import (
+	"time"
+
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -40,6 +42,9 @@ type StartPoint struct {
 	refuseKind func(was, is string) error
 	// jobArguments name the job and the place of its position in weft position.
 	jobArguments string
+
+	// zone is that of the job if the increasing column has instants, and otherwise nil.
+	zone *time.Location
 
 	// late is nil if the run neither reads nor counts the rows that its position has passed.
 	late *lateRows

@@ -1,13 +1,19 @@
 package increment
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -65,6 +71,39 @@ func (s *search) warnOfOtherFilter(was *job.Stream) {
 			Text: fmt.Sprintf("position %s continues, but earlier runs have kept only the rows with %s; the others are not read again", s.Stream.ID, filter)}.
 			WithAdvice(remedy.Hint("load missing rows with %s and %s", remedy.From, remedy.Until)))
 	}
+}
+
+// RefuseFilterOfYoungRows refuses a run whose transform leaves out its newest rows only until they are older. The position would
+// pass them. The reader has found the end of the plan's range. start may be nil.
+func (start *StartPoint) RefuseFilterOfYoungRows(spec *job.Spec, plan *job.Plan) error {
+	if start == nil || start.late == nil || plan.Until == plan.StartLocation || !transform.Steps(spec.Transforms).FiltersByTime() {
+		return nil
+	}
+	name := start.Stream.Source.Column
+	at := slices.IndexFunc(plan.Source, func(c plugins.Column) bool { return strings.EqualFold(c.Name, name) })
+	if at < 0 {
+		return nil
+	}
+	columns := plan.Source[at : at+1]
+	isExcludedAfter := func(value string, wait time.Duration) bool {
+		later, values := *spec, plugins.NewBatch(columns)
+		later.Began = cmp.Or(spec.Began, time.Now()).Add(wait)
+		if plugins.ParseText(&values.Columns[0], []byte(value)) != nil {
+			return false
+		}
+		values.EndRow(0)
+		isExcluded, err := later.ExcludesAll(columns, values)
+		return isExcluded && err == nil
+	}
+	const day = 24 * time.Hour
+	for _, value := range watermarksOf(plan.Until, start.Stream) {
+		passesLater := func(wait time.Duration) bool { return !isExcludedAfter(value, wait) }
+		if isExcludedAfter(value, 0) && slices.ContainsFunc([]time.Duration{time.Hour, 2 * day, 40 * day, 400 * day}, passesLater) {
+			return fault.Fatal(plugins.ReasonConfig, remedy.Hint("%s; move that condition into the where of the reader", remedy.NothingChanged),
+				"the where of the transform leaves out the newest rows until their %s is older, but no later run would read them", name)
+		}
+	}
+	return nil
 }
 
 // hidesColumn reports whether the values of the increasing column must not be shown.

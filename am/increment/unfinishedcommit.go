@@ -63,7 +63,7 @@ func (s *search) refuseStopped(ctx context.Context, l load) error {
 		remove = "remove the visible files of that run"
 	}
 	hint := remedy.Hint("%s. If that fails, %s, and run the job with %s %s. weft cannot remove them then, because it cannot find all that the commit has staged",
-		complete, remove, backFill(s.Spec, l.From, l.Until), remedy.AcceptDeleted)
+		complete, remove, s.rangeOptions(s.Spec, l.From, l.Until), remedy.AcceptDeleted)
 	return s.object(hint, "run %s has moved the position to %s, but its commit has not ended: the target may lack rows that this run does not read", run, l.Until)
 }
 

@@ -14,6 +14,9 @@ import (
 
 // coverLateRows lets an incremental run read the rows that its position has passed, or refuses it if there are any.
 func coverLateRows(ctx context.Context, o Options, plan *job.Plan, reader *abilities.Reader) error {
+	if err := o.Start.RefuseFilterOfYoungRows(o.Spec, plan); err != nil {
+		return err
+	}
 	if o.upsertKey != nil && reader.SQL == nil && reader.RangeCounter != nil {
 		return o.Start.RefuseLateRows(ctx, o.Spec, reader.RangeCounter)
 	}

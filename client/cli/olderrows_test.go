@@ -83,3 +83,33 @@ func TestFirstUpsertCountsTheEarlierRanges(t *testing.T) {
 	j.exec("INSERT INTO t VALUES (3, '2020-01-01 07:00:00'), (4, '2020-01-01 07:10:00')")
 	load("--upsert").want(t, errcode.ExitUsage, "has missed 2 rows")
 }
+
+// Another time zone voids the marks, so the run has only the counts of its history.
+func TestRowWithNullHidesNoLateRowFromTheCounts(t *testing.T) {
+	for late, code := range map[string]int{"07:00:00": errcode.ExitUsage, "09:30:00": 0} { // the second is in the look-back
+		j := newTimedTable(t)
+		j.exec("INSERT INTO t VALUES (5, NULL)")
+		load := j.copyOf("keyed", "--incremental=dt", "--upsert")
+		load().want(t, 0)
+		j.exec("INSERT INTO t VALUES (3, '2020-01-01 " + late + "'), (4, NULL)")
+		load("--setting=timezone=Asia/Shanghai").want(t, code)
+	}
+}
+
+// Row 11 is below the marks, and row 300001 among them.
+func TestUpsertKeepsItsMarksAndCountsAfterASkip(t *testing.T) {
+	n := newNightShift(t)
+	n.keepsState = true
+	n.exec(n.source, "DELETE FROM t; "+countTo(rowdigest.MaxMarks+2000)+"INSERT INTO t (id) SELECT 10 * i FROM n")
+	load := []string{"copy", n.source + "/t", n.target + "/t", "--incremental=id", "--upsert"}
+	n.run(load...).want(t, 0)
+	n.exec(n.source, "INSERT INTO t (id) VALUES (11)")
+	n.refused(2, load...)
+	n.accept("skip").want(t, 0)
+	for _, id := range []string{"300001", "300002"} {
+		n.exec(n.source, "INSERT INTO t (id) VALUES ("+id+")")
+		n.run(load...).want(t, 0, " 1 read")
+	}
+	n.exec(n.source, "INSERT INTO t (id) VALUES (12)")
+	n.run(load...).want(t, 2, "has missed 1 row")
+}

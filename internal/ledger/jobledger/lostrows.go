@@ -14,13 +14,18 @@ const (
 	mostCountedRows  = 100_000
 )
 
+// KeepsEachRow reports whether a count of the target says something about the runs of a job. That holds only for SQL databases,
+// because the other stores may merge or expire rows by themselves.
+func KeepsEachRow(spec *job.Spec, writer *abilities.Writer) bool {
+	mayMergeRows := spec.Setting.MergeDuplicateKeys || plugins.DeliveryOf(writer).Repeat == plugins.RepeatSkips || spec.Writer.Has("postSql")
+	return writer.SchemaKeeper != nil && !mayMergeRows && SharesPositions(spec)
+}
+
 // HasLostMostRows reports whether an existing target has fewer than half as many rows as one run has written there. An owner
-// who erases single rows or purges old ones does not cause that. Only SQL databases are counted, because the other stores may
-// merge or expire rows by themselves.
+// who erases single rows or purges old ones does not cause that.
 func HasLostMostRows(ctx context.Context, spec *job.Spec, writer *abilities.Writer, written int64) (bool, error) {
 	info := plugins.TargetInfoOf(writer)
-	mayMergeRows := spec.Setting.MergeDuplicateKeys || info.Delivery.Repeat == plugins.RepeatSkips || spec.Writer.Has("postSql")
-	if written < leastCountedRows || writer.SchemaKeeper == nil || info.Sync.CountRows == nil || mayMergeRows || !SharesPositions(spec) {
+	if written < leastCountedRows || info.Sync.CountRows == nil || !KeepsEachRow(spec, writer) {
 		return false, nil
 	}
 	least := min(written/2, mostCountedRows)

@@ -50,6 +50,18 @@ type Increment struct {
 	RowsElsewhere int64 `json:"rows_elsewhere,omitempty"`
 	// HasWaitingRows says that the run has left out rows whose time is still NULL.
 	HasWaitingRows bool `json:"waiting_rows,omitempty"`
+	// Kept is nil unless the entry is SetByHand, and later runs still look for late rows below it.
+	Kept *KeptRanges `json:"kept,omitempty"`
+}
+
+// KeptRanges describe the ranges of earlier entries at the time when a position was set.
+type KeptRanges struct {
+	// Since is the Planned of the oldest of these entries.
+	Since time.Time `json:"since"`
+	// Counts has the rows that the source has had in their ranges, by their IDs.
+	Counts map[string]int64 `json:"counts,omitempty"`
+	// Floor is the location down to which an upsert may still look back. It is nil if the position has lost its KnownRows.
+	Floor *string `json:"floor,omitempty"`
 }
 
 // ID identifies an entry among those of a job.

@@ -154,6 +154,20 @@ func (r *Reader) CompareLookBack(ctx context.Context, back LocationRange, known 
 	return comparison, r.VisitLookBack(ctx, back, columns, comparison.Add)
 }
 
+// CountChangedNulls counts the rows with NULL that a set lacks; all if that is nil. It returns 0 for a set of groups, which
+// cannot tell.
+func (r *Reader) CountChangedNulls(ctx context.Context, known *rowdigest.Set, columns rowdigest.Columns) (rows int64, _ error) {
+	if known = cmp.Or(known, new(rowdigest.Set)); known.IsGrouped {
+		return 0, nil
+	}
+	comparison, err := r.CompareLookBack(ctx, LocationRange{}, *known, columns)
+	for table := range r.increments {
+		_, count := comparison.Result(table)
+		rows += count
+	}
+	return rows, err
+}
+
 // LookBackAtChanged lets the next Splits also read the rows that CompareLookBack has found. It returns their number.
 func (r *Reader) LookBackAtChanged(back LocationRange, comparison *rowdigest.Comparison) (rows int64, _ error) {
 	ranges, err := r.rangesOf(back)
