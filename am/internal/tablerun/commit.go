@@ -18,7 +18,7 @@ import (
 func (r *Run) commit(ctx context.Context) {
 	if r.unchanged != nil {
 		r.commitUnchanged(ctx)
-	} else if err := r.commitUnits(ctx); err != nil {
+	} else if err := r.commitPastDeletedRows(ctx); err != nil {
 		r.o.Host.Send(sched.CommitFailed{Failure: step.FailureOf(err)})
 	} else {
 		r.o.Host.Send(sched.Committed{})
