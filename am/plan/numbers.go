@@ -165,15 +165,19 @@ func (s *numberSizer) inspectSource() (source numberSource, err error) {
 	return source, nil
 }
 
-// canDiscard reports whether a second plan could neither double rows nor miss a position.
 func (s *numberSizer) canDiscard(writer *abilities.Writer, source numberSource) bool {
+	return CanDiscard(s.plan, writer, source.isIncremental)
+}
+
+// CanDiscard reports whether a second plan could neither double rows nor miss a position.
+func CanDiscard(plan *job.Plan, writer *abilities.Writer, isIncremental bool) bool {
 	info := plugins.TargetInfoOf(writer)
 	if info.Sync.IsOn {
 		return true
 	}
 	emptiesAgain := tablesync.Replaces(writer) && info.Removal.Statements == "" // the user's statements must run once
 	leavesNoRows := !info.Delivery.IsDirect() || emptiesAgain
-	return leavesNoRows && !source.isIncremental && s.plan.History == nil
+	return leavesNoRows && !isIncremental && plan.History == nil
 }
 
 func (s *numberSizer) warnOfTexts(target []plugins.Column) (found []plugins.Finding) {

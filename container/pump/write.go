@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
 	"github.com/weft-hadoop/weft/internal/run/dirty"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -87,7 +88,7 @@ func (p *pump) idle(ctx context.Context, loop *readLoop) error {
 
 // mustKeepUnit reports whether the target shows the rows of a split that has lost its moment. The next attempt would double them.
 func (p *pump) mustKeepUnit(err error) bool {
-	return p.snapshot == "" && plugins.ReasonOf(err) == plugins.ReasonSnapshotLost && p.unit.counters.RowsRead > 0 && p.unit.position != "" &&
+	return p.snapshot == "" && sqlread.IsRefusal(plugins.ClassOf(err), plugins.ReasonOf(err)) && p.unit.counters.RowsRead > 0 && p.unit.position != "" &&
 		plugins.DeliveryOf(p.writer).Visible == plugins.VisibleAtWrite
 }
 

@@ -74,7 +74,7 @@ func (r *Reader) askStamp(ctx context.Context, s sqlread.Split) (sqlread.Stamp, 
 		}
 	}
 	started, err := r.serverStart(ctx)
-	stamp.Text = strings.Join([]string{r.bulk.server.name, started, t.created, t.updated}, " ")
+	stamp.Server, stamp.Text = r.bulk.server.name+" "+started, t.created+" "+t.updated
 	return stamp, err
 }
 

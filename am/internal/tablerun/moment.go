@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -19,10 +20,10 @@ import (
 // momentDeadline is how long the splits wait for a moment that they can share. One connection can do without.
 const momentDeadline = 30 * time.Second
 
-// holdSplitSnapshot chooses the moment as of which the splits are read. It follows the preparation of the target, whose
+// holdMoment chooses the moment as of which the splits are read. It follows the preparation of the target, whose
 // preSql may change the source. It takes the first of these that the source has: the snapshot of the run, a snapshot of
 // the table, the stamp of the table, and the view of one connection.
-func (r *Run) holdSplitSnapshot(ctx context.Context, state *checkpoint.State) {
+func (r *Run) holdMoment(ctx context.Context, state *checkpoint.State) {
 	level := r.Spec.Setting.Consistency
 	if level == plugins.ConsistencySnapshot || level == plugins.ConsistencyNone || r.plan.Logged != nil || r.plan.History != nil {
 		return
@@ -56,6 +57,9 @@ func (r *Run) chooseMoment(ctx context.Context, source *sqlread.Reader, state *c
 		for unit := range r.journal.EachUnit() {
 			m.see(unit.Snapshot)
 		}
+	}
+	if r.mayReadAgain(source, state) {
+		m.repair = r.readAgain
 	}
 	unread := r.unreadSources(state)
 	switch {
@@ -113,23 +117,23 @@ func (r *Run) unreadSources(state *checkpoint.State) (unread []unreadSource) {
 func (r *Run) takeStamps(ctx context.Context, source *sqlread.Reader, unread []unreadSource) {
 	m := &r.moments
 	m.stamps = map[string]sqlread.Moment{}
+	isLarge := r.plannedRows() > tablesync.SmallRows
 	for _, s := range unread {
 		if earlier := m.seen[s.name]; earlier.IsStamp() {
 			m.stamps[s.name] = earlier
 			continue
 		}
-		stamp, err := source.StampOf(ctx, s.split)
-		if err != nil && ctx.Err() == nil { // one lost connection should not slow the whole table down
-			source.Plugin().Disconnect()
-			stamp, err = source.StampOf(ctx, s.split)
-		}
+		hasUnits := m.seen[s.name] != ""
+		stamp, err := steadyStamp(ctx, source, s.split, isLarge && !hasUnits && !m.hasManySources)
+		// A large table that had no stamp under the last master was being written then.
+		m.isWritten = m.isWritten || stamp.Text != "" && (stamp.Wait > 0 && (isLarge || hasUnits) || isLarge && hasUnits)
 		switch {
 		case err != nil:
 			r.Log.Info("the source does not tell whether the table is written", "err", err)
-		case stamp == sqlread.Stamp{}: // it has no moments at all
+		case stamp == sqlread.Stamp{}, stamp.Text == "" && !stamp.HasViews && r.SplitCount() > 1: // each night would report a loss
 			m.isWatched, m.stamps = false, nil
 			return
-		case stamp.Moment() != "" && m.seen[s.name] == "":
+		case stamp.Moment() != "" && !hasUnits:
 			m.stamps[s.name] = stamp.Moment()
 			continue
 		}
@@ -137,6 +141,22 @@ func (r *Run) takeStamps(ctx context.Context, source *sqlread.Reader, unread []u
 			source.ReportOneConnection(r.plannedRows())
 		}
 	}
+}
+
+// longestStampWait is how long a table waits to see whether its last write has been the last one.
+const longestStampWait = 2 * time.Second
+
+// steadyStamp asks a second time after a lost connection, and if it may wait for a table that has just been written.
+// Without its stamp, one connection would read the whole table.
+func steadyStamp(ctx context.Context, source *sqlread.Reader, split plugins.Split, mayWait bool) (sqlread.Stamp, error) {
+	stamp, err := source.StampOf(ctx, split)
+	switch {
+	case err != nil && ctx.Err() == nil:
+		source.Plugin().Disconnect()
+	case err != nil || !mayWait || stamp.Wait <= 0 || stamp.Wait > longestStampWait || retry.Sleep(ctx, stamp.Wait) != nil:
+		return stamp, err
+	}
+	return source.StampOf(ctx, split)
 }
 
 func (r *Run) plannedRows() (rows int64) {

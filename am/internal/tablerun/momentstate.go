@@ -14,7 +14,7 @@ import (
 )
 
 // moments keeps the splits of a table at one moment, and notices when that is lost. It does no I/O, and its zero value
-// does nothing. No row is ever taken back, so the kind of target does not matter:
+// does nothing. It takes no row back, so the kind of target does not matter:
 //
 //	any slot joins --a slot is refused--> narrow: only the slots that have the moment get splits
 //	narrow --no such slot, no accepted unit--> narrow: one slot begins a view of its own, and reads all splits
@@ -37,6 +37,10 @@ type moments struct {
 	// seen has the moment of the first accepted unit of each source.
 	seen   map[string]sqlread.Moment
 	isLost bool
+	// isWritten says that the source has shown a write to the table during the run. repair, if not nil, is called when such
+	// a table loses its moment. If it returns true, the summary does not report the loss.
+	isWritten bool
+	repair    func() bool
 
 	isNarrow bool
 	// kept has the slots that are between two splits, and have kept their view.
@@ -66,6 +70,14 @@ func (m *moments) of(split plugins.Split) sqlread.Moment {
 	return moment
 }
 
+// ofRun returns the snapshot of the run if no split was refused it; otherwise "".
+func (m *moments) ofRun() sqlread.Moment {
+	if m.isOfRun {
+		return m.shared
+	}
+	return ""
+}
+
 // allowsParts reports whether other slots may take over parts of a running split.
 func (m *moments) allowsParts(split plugins.Split) bool {
 	return !m.insists || !m.isWatched || m.isLost && !m.hasManySources || !m.isNarrow && m.of(split) != ""
@@ -83,7 +95,9 @@ func (m *moments) see(snapshot string) {
 	m.seen[s.Source] = cmp.Or(m.seen[s.Source], s.Moment)
 	if !m.isLost && (m.seen[s.Source] != s.Moment || s.Moment == sqlread.SeveralMoments) {
 		m.isLost = true
-		weaker.Report(m.log, weaker.Moments)
+		if !m.isWritten || m.repair == nil || !m.repair() {
+			weaker.Report(m.log, weaker.Moments)
+		}
 	}
 }
 
@@ -105,7 +119,8 @@ func (m *moments) attemptEnded(now time.Time, e sched.AttemptEnded, sourceOf fun
 	if e.KeepsView && !givesWay {
 		m.kept = append(m.kept, keptView{e.Container, now})
 	}
-	if m.isWatched && e.Class == plugins.Lost && e.Reason == plugins.ReasonSnapshotLost {
+	if m.isWatched && sqlread.IsRefusal(e.Class, e.Reason) {
+		m.isWritten = m.isWritten || e.Reason == plugins.ReasonChanged
 		m.log.Info("a slot cannot join the moment of the table", "split", e.Split, "err", e.Cause)
 		m.narrow(sourceOf(e.Split))
 		e.Outcome = umbilical.OutcomeStopped

@@ -53,6 +53,21 @@ func TestRefusedMomentLeavesTheSplitsToItsHolders(t *testing.T) {
 	}
 }
 
+func TestOnlyAWrittenTableIsRepaired(t *testing.T) {
+	for reason, want := range map[plugins.Reason]int{plugins.ReasonChanged: 1, plugins.ReasonSnapshotLost: 0} {
+		repairs := 0
+		m := &moments{log: slog.New(slog.DiscardHandler), insists: true, isWatched: true, repair: func() bool { repairs++; return true }}
+		m.see("0.0 stamp:1")
+		refused := umbilical.AttemptEnd{Outcome: umbilical.OutcomeFailed, Class: plugins.Lost, Reason: reason}
+		m.attemptEnded(time.Now(), sched.AttemptEnded{AttemptEnd: refused}, func(int) string { return "0.0" }, false)
+		m.see("0.0 own:A")
+		m.see("0.0 own:B")
+		if repairs != want {
+			t.Errorf("after a refusal for the reason %v the table was repaired %d times", reason, repairs)
+		}
+	}
+}
+
 func TestUnitsShowWhetherTheMomentIsLost(t *testing.T) {
 	for name, c := range map[string]struct {
 		units  []string

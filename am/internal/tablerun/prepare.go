@@ -39,7 +39,7 @@ func (r *Run) prepare(ctx context.Context, state *checkpoint.State) {
 		r.o.Host.Send(r.plannedUnchanged())
 		return
 	}
-	r.holdSplitSnapshot(ctx, state)
+	r.holdMoment(ctx, state)
 	r.o.Host.Send(sched.Planned{More: r.splitStarts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts,
 		VerifyTarget: r.verifiesTarget(), Divides: r.mayDivide(), FirstLeads: r.plan.History.BeginsWithTruncate(), UnreadRows: r.plan.UnreadRows})
 }
@@ -314,6 +314,7 @@ func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 	if err := r.datePlan(ctx, made.Plan); err != nil {
 		return nil, err
 	}
+	made.Plan.Application, made.Plan.IsSecondRead = r.o.Parent.Application, r.isSecondRead
 	if n := made.Plan.Increment; n != nil {
 		n.Planned = made.Plan.Created
 	}

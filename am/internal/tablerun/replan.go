@@ -26,7 +26,7 @@ import (
 // A job that appends would double its rows.
 //
 // A job.Misfit outdates a plan too. Only the plan of a run that can discard its output lets the attempts look for one.
-// So does an initial load that must be repeated; see initialload.go.
+// So does an initial load that must be repeated; see initialload.go. So does a table that has lost its moment; see secondread.go.
 
 // Misfits returns those that the next plan of the table must make room for. It follows End.
 func (r *Run) Misfits() []job.Misfit { return slices.Concat(r.o.Misfits, r.misfits) }
@@ -62,6 +62,8 @@ func (r *Run) knownFlaw() string {
 	switch {
 	case r.mustLoadAgain.Load():
 		return "the table is loaded again, with its key in place"
+	case r.mustReadAgain.Load():
+		return "the table is read again"
 	case r.misfits != nil:
 		return r.misfits[0].Error() + ", so the table is planned again"
 	}
@@ -101,7 +103,9 @@ func (r *Run) giveUpPlan(ctx context.Context, why *sched.Failure) bool {
 	}
 	err := r.o.Host.ConfirmCurrent(ctx)
 	if err == nil && r.plan != nil {
-		err = r.journal.Outdate(ctx, r.plan)
+		discarded := *r.plan
+		discarded.IsSecondRead = discarded.IsSecondRead || r.mustReadAgain.Load() // the next plan inherits it
+		err = r.journal.Outdate(ctx, &discarded)
 	}
 	if err != nil {
 		cause := why.Cause
@@ -110,7 +114,7 @@ func (r *Run) giveUpPlan(ctx context.Context, why *sched.Failure) bool {
 		return false
 	}
 	flaw := cmp.Or(r.knownFlaw(), "the schema of the source has changed during the run, so the table is planned again")
-	if r.misfits == nil || r.mustLoadAgain.Load() { // the text of a misfit is the cause already
+	if r.misfits == nil || r.mustLoadAgain.Load() || r.mustReadAgain.Load() { // the text of a misfit is the cause already
 		flaw += ": " + why.Cause
 	}
 	slowway.Report(r.Log, flaw)
@@ -133,6 +137,7 @@ func (r *Run) forgetEarlierPlans(ctx context.Context, state *checkpoint.State) (
 	} else if err != nil {
 		return err
 	}
+	r.isSecondRead = discarded.IsSecondRead
 	target, err := r.OpenTarget(discarded)
 	if err != nil {
 		return err

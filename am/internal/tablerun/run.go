@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -96,6 +97,7 @@ type Run struct {
 	hasNewFolder bool                 // see checkpoint.State.IsNew
 	hasMadePlan  bool                 // this master has stored the plan
 	isResumed    bool                 // an earlier master has prepared the target for this plan
+	isSecondRead bool                 // for a new plan; see job.Plan.IsSecondRead
 	// snapshotHolder is nil unless the splits of the table share a snapshot of their own.
 	snapshotHolder plugins.Reader
 	moments        moments // the loop owns it from then on
@@ -109,7 +111,9 @@ type Run struct {
 	queue     queueWatch
 	divisions divisionState
 	final     *sched.Finish
-	misfits   []job.Misfit // that the attempts of this plan have met
+	// subsetMoment is the snapshot of the run if the rows were read in it. It is set before the commit.
+	subsetMoment sqlread.Moment
+	misfits      []job.Misfit // that the attempts of this plan have met
 
 	nextFiles *FileFindings // set by End, if the files must be planned again
 
@@ -127,6 +131,8 @@ type Run struct {
 	// mustLoadAgain says that the key of the table cannot be built, that its blocks have lost their snapshot,
 	// or that the table has got other rows.
 	mustLoadAgain atomic.Bool
+	// mustReadAgain says that the table has lost its moment, and that its output is discarded for that.
+	mustReadAgain atomic.Bool
 }
 
 // New returns a Run that has not begun.
@@ -191,6 +197,7 @@ func (r *Run) execute(ctx context.Context, e sched.Effect) {
 	case sched.VerifyTarget:
 		r.startStep(func() { r.verifyTarget(ctx) }, verifyFailed)
 	case sched.Commit:
+		r.subsetMoment = r.moments.ofRun()
 		r.startStep(func() { r.commit(ctx) }, commitFailed)
 	case sched.Finish:
 		r.final = &e

@@ -88,6 +88,10 @@ type Plan struct {
 	FileStaging FileStaging `json:"file_staging,omitempty"`
 	// BlockSnapshot is set if the splits of such a table are ranges of blocks. It ends with the master that has made the plan.
 	BlockSnapshot string `json:"block_snapshot,omitempty"`
+	// Application is that of the master that has made the plan; empty in a local run.
+	Application string `json:"application,omitempty"`
+	// IsSecondRead says that the run has discarded an earlier plan, because the table had lost its moment.
+	IsSecondRead bool `json:"second_read,omitempty"`
 	// KeepsOrder says that the order of the rows in a split decides which one stays. No split is then divided.
 	KeepsOrder bool `json:"keeps_order,omitempty"`
 	// KeepsFilesWhole is that of plugins.Setup. Only the planning of the splits needs it.

@@ -25,7 +25,7 @@ import (
 //	own      The view of one connection, which its reader keeps for its next split.
 //	""       Each split begins a view of its own.
 //
-// A reader that cannot get a shared moment or a stamp reads no row, and fails with RefuseMoment.
+// A reader that cannot get a shared moment or a stamp reads no row, and fails; see IsRefusal.
 type Moment string
 
 const (
@@ -47,13 +47,17 @@ func (m Moment) IsStamp() bool { return strings.HasPrefix(string(m), stampPrefix
 // KeepsView reports whether a reader keeps the view of a split for its next one.
 func (m Moment) KeepsView() bool { return m.IsStamp() || m == OwnView }
 
+const joinsMoment = "join the moment of the table"
+
 // RefuseMoment is the error of a reader that cannot read as of the moment of its task.
 func RefuseMoment(cause error) error {
-	return &plugins.Error{Class: plugins.Lost, Reason: plugins.ReasonSnapshotLost, Op: "join the moment of the table", Err: errors.New(cause.Error())}
+	return &plugins.Error{Class: plugins.Lost, Reason: plugins.ReasonSnapshotLost, Op: joinsMoment, Err: errors.New(cause.Error())}
 }
 
-func isRefusedMoment(err error) bool {
-	return err != nil && plugins.ClassOf(err) == plugins.Lost && plugins.ReasonOf(err) == plugins.ReasonSnapshotLost
+// IsRefusal reports whether an error is that of a reader that cannot get its moment. With plugins.ReasonChanged the reader
+// has seen that somebody has written the table.
+func IsRefusal(class plugins.Class, reason plugins.Reason) bool {
+	return class == plugins.Lost && (reason == plugins.ReasonSnapshotLost || reason == plugins.ReasonChanged)
 }
 
 // Sighting is the moment that some rows of one source have seen. Its text is the Snapshot of their unit.
@@ -98,6 +102,8 @@ func (split Split) source() string { return fmt.Sprint(split.Endpoint, ".", spli
 type Stamp struct {
 	// Text is "" if the server cannot tell. Otherwise each commit that comes more than Wait later changes it.
 	Text string
+	// Server changes with a restart or a failover, after which Text may differ although nobody has written the table.
+	Server string
 	// Wait is above 0 if the table has just been written, because the clock of the server is coarse.
 	Wait time.Duration
 	// HasViews says that a view can stay open for many splits, and blocks no writer of rows.
@@ -114,7 +120,12 @@ func (s Stamp) Moment() Moment {
 
 func (s Stamp) digest() Moment {
 	sum := sha256.Sum256([]byte(s.Text))
-	return Moment(fmt.Sprintf("%s%x", stampPrefix, sum[:8]))
+	return Moment(fmt.Sprintf("%s%x", s.serverPrefix(), sum[:8]))
+}
+
+func (s Stamp) serverPrefix() string {
+	sum := sha256.Sum256([]byte(s.Server))
+	return fmt.Sprintf("%s%x.", stampPrefix, sum[:6])
 }
 
 // Stamper is a Database that can keep the moment of a table without a shared snapshot. Its BeginSplit obeys NeedsView
@@ -172,7 +183,7 @@ func (r *Reader) beginSplit(ctx context.Context) error {
 	}
 	r.view.isKept = false
 	err := r.db.BeginSplit(ctx, s)
-	if r.onRefusal != nil && isRefusedMoment(err) {
+	if err != nil && r.onRefusal != nil && IsRefusal(plugins.ClassOf(err), plugins.ReasonOf(err)) {
 		r.onRefusal()
 		r.moment = ""
 		err = r.db.BeginSplit(ctx, s)
@@ -210,10 +221,13 @@ func (r *Reader) nameView(ctx context.Context, s Split) (Moment, error) {
 }
 
 func (r *Reader) checkStamp(now Stamp) error {
-	if now.digest() != r.moment {
-		return RefuseMoment(errors.New("the table has been written since"))
+	switch {
+	case now.digest() == r.moment:
+		return nil
+	case now.Text == "" || now.Wait <= 0 && !strings.HasPrefix(string(r.moment), now.serverPrefix()):
+		return RefuseMoment(errors.New("the server no longer knows whether the table has been written"))
 	}
-	return nil
+	return &plugins.Error{Class: plugins.Lost, Reason: plugins.ReasonChanged, Op: joinsMoment, Err: errors.New("the table has been written since")}
 }
 
 // endSplit ends or keeps the view of a split that was read to its end.

@@ -58,9 +58,8 @@ const (
 	each     = 100
 )
 
-// beginTransfers submits a run of a table of accounts while money moves between them, until the test ends. It returns when
-// all slots have the snapshot, money has moved since, and a unit is accepted.
-func beginTransfers(t *testing.T, setting rig.Params) *slowRun {
+// newTransfers has a table of accounts, and the job that reads it.
+func newTransfers(t *testing.T, setting rig.Params) *slowRun {
 	t.Helper()
 	r := haCluster.rigWithHold(t)
 	schema, pool := r.Schema(t)
@@ -73,7 +72,23 @@ func beginTransfers(t *testing.T, setting rig.Params) *slowRun {
 	job.Setting = job.Setting.And(rig.Params{"speed": rig.Params{"channel": 4, "record": 7000}, "unitBytes": 30_000,
 		"yarn": rig.Params{"slots": 2}}).And(setting)
 	d.file = job.File(t)
+	return d
+}
 
+// submitHeld submits the run of the accounts, whose four attempts stop in the middle of their splits.
+func (d *slowRun) submitHeld(t *testing.T) {
+	t.Helper()
+	d.HoldAfter(t, accounts/8) // half of a split
+	d.weft = d.Start(t, d.call())
+	d.app = d.weft.Application(t, d.Rig, d.run)
+	d.awaitAttempt(t, 4)
+}
+
+// beginTransfers submits a run of a table of accounts while money moves between them, until the test ends. It returns when
+// all slots have the snapshot, money has moved since, and a unit is accepted.
+func beginTransfers(t *testing.T, setting rig.Params) *slowRun {
+	t.Helper()
+	d := newTransfers(t, setting)
 	ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
 	var transfers atomic.Int64
 	ended := make(chan struct{})
@@ -87,10 +102,7 @@ func beginTransfers(t *testing.T, setting rig.Params) *slowRun {
 		}
 	}()
 	t.Cleanup(func() { stop(); <-ended })
-	r.HoldAfter(t, accounts/8) // half of a split
-	d.weft = d.Start(t, d.call())
-	d.app = d.weft.Application(t, r, d.run)
-	d.awaitAttempt(t, 4)
+	d.submitHeld(t)
 	transfers.Store(0)
 	d.weft.Until(t, rig.Timeout, "100 transfers", func(context.Context) error {
 		if n := transfers.Load(); n < 100 {
@@ -224,5 +236,20 @@ func TestSnapshotOutlivesItsMaster(t *testing.T) {
 				t.Errorf("result %+v %+v", result, v)
 			}
 		})
+	}
+}
+
+// The table has its stamp when the master dies with its containers. Its files are not visible yet, so the next master reads it again.
+func TestWrittenTableIsReadAgainAfterItsMaster(t *testing.T) {
+	d := newTransfers(t, rig.Params{"am": rig.Params{"keepContainers": false}})
+	d.submitHeld(t)
+	d.awaitJournalFiles(t, 4)
+	d.table.Exec(t, fmt.Sprintf("UPDATE accounts SET balance = balance + IF(id = 1, -1, 1) WHERE id IN (1, %d)", accounts))
+	must(t, d.awaitMaster(t).Kill())
+	d.Release(t)
+	got := d.weft.Wait(t)
+	got.Want(t, 0, "the table is read again")
+	if sum, rows := d.balance(t); sum != accounts*each || rows != accounts {
+		t.Errorf("%d rows with a balance of %d, want %d with %d", rows, sum, accounts, accounts*each)
 	}
 }
