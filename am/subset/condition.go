@@ -2,6 +2,7 @@ package subset
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
@@ -48,14 +49,49 @@ func conditionByLinks(ctx context.Context, r *sqlread.Reader, t *table) (string,
 		if hasParent == rows {
 			continue
 		}
-		for _, c := range l.needed.columns {
-			if c.Nullable {
-				hasParent += " OR " + r.Job.Quote(c.Name) + " IS NULL"
-			}
-		}
-		conditions = append(conditions, hasParent)
+		conditions = append(conditions, orNoParent(r, l, hasParent))
 	}
 	return allOf(conditions...), nil
+}
+
+// orNoParent extends a condition to the rows that refer to nothing through a link.
+func orNoParent(r *sqlread.Reader, l *link, condition string) string {
+	for _, c := range l.needed.columns {
+		if c.Nullable {
+			condition += " OR " + r.Job.Quote(c.Name) + " IS NULL"
+		}
+	}
+	return condition
+}
+
+// orphansOf returns job.Table.Orphans. A row that is chosen by its primary key may get another parent after the search, and
+// a whole table may get new rows. To leave such a row out would make orphans of its children. Other tables need no such check.
+func (s *search) orphansOf(ctx context.Context, t *table) (string, error) {
+	if t.identity == nil && !t.isWhole {
+		return "", nil
+	}
+	var conditions []string
+	err := s.withReader(t, t.read, func(r *sqlread.Reader) error {
+		for _, l := range t.parents {
+			if l.parent.isComplete() {
+				continue
+			}
+			hasParent, err := anyOf(ctx, r, l.needed)
+			if err != nil {
+				return err
+			}
+			if others := slices.DeleteFunc(l.offered.sorted(), func(key string) bool { return l.needed.has[key] }); len(others) > 0 {
+				hasOther, err := r.Among(ctx, l.needed.columns, l.offered.columns, others)
+				if err != nil {
+					return err
+				}
+				hasParent += " OR " + hasOther
+			}
+			conditions = append(conditions, "("+orNoParent(r, l, hasParent)+") IS NOT TRUE")
+		}
+		return nil
+	})
+	return strings.Join(conditions, " OR "), err
 }
 
 // anyOf returns the condition for the rows that have a key of one of the sets.

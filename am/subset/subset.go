@@ -54,6 +54,9 @@ func Select(ctx context.Context, o Options, list []job.Table) (err error) {
 	}
 	var unreached []string
 	for _, t := range s.tables {
+		if t.Orphans, err = s.orphansOf(ctx, t); err != nil {
+			return err
+		}
 		if t.isWhole {
 			continue
 		}

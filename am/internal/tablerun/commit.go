@@ -35,6 +35,9 @@ func (r *Run) commitUnits(ctx context.Context) error {
 	if err := r.refuseMassDeleteAtCommit(ctx); err != nil {
 		return err
 	}
+	if err := r.refuseOrphans(ctx); err != nil {
+		return err
+	}
 	if err := r.buildKey(ctx); err != nil {
 		return err
 	}

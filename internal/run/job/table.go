@@ -35,6 +35,8 @@ type Table struct {
 	// Reader and Writer are applied after the edits of the rule.
 	Reader Edits `json:"reader,omitempty"`
 	Writer Edits `json:"writer,omitempty"`
+	// Orphans is set in a subset. It is the SQL condition for the rows that refer to a parent outside of that subset.
+	Orphans string `json:"orphans,omitempty"`
 	// Listed is when the list of the tables was made.
 	Listed time.Time `json:"listed"`
 	// Refusal says why reader or writer cannot take this table, and Hint what to do. Both are empty if they can.

@@ -143,6 +143,23 @@ func (r *Reader) VisitRows(ctx context.Context, condition string, visit func(*pl
 	}
 }
 
+// HasRowWith reports whether one of the rows that the job selects meets a condition. The reader must read nothing afterwards.
+func (r *Reader) HasRowWith(ctx context.Context, condition string) (bool, error) {
+	if r.Job.Where != "" {
+		condition = sqltext.Parenthesize(r.Job.Where) + " AND " + sqltext.Parenthesize(condition)
+	}
+	r.Job.Config = new(*r.Job.Config)
+	r.Job.Where = subsetMark + condition
+	if err := r.Open(ctx, plugins.Split{Label: r.Job.Subject(Split{}), Data: []byte("{}")}, ""); err != nil {
+		return false, err
+	}
+	err := r.Read(ctx, plugins.NewBatch(r.Setup.Columns))
+	if err == io.EOF {
+		return false, nil
+	}
+	return err == nil, err
+}
+
 // Among returns the condition for the rows in which some columns have one of the keys. rowkey.Key has made those from
 // the columns readAs, which may belong to another table. There is at least one key, and none has a NULL.
 func (r *Reader) Among(ctx context.Context, columns, readAs []plugins.Column, keys []string) (string, error) {
