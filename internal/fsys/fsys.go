@@ -116,6 +116,8 @@ type Info struct {
 	Group   string      // may be "" where the back end has none
 	// HasACL says that the bits of the group in Perm are the mask of an ACL. Only HDFS tells that.
 	HasACL bool
+	// IsLink says that the name is a symbolic link. The other fields describe what it points to. Only List tells that.
+	IsLink bool
 	// Unreadable says why this back end cannot read what the file holds; "" if it can.
 	Unreadable string
 }

@@ -87,13 +87,18 @@ func (t *Target) refuseTakenName(ctx context.Context) error {
 	return err
 }
 
-// checkReplacedSingle calls Single.CheckReplaced, if its file is among those that the commit replaces.
+// checkReplacedSingle calls Single.CheckReplaced, if its file is among those that the commit replaces. It refuses a link,
+// unless the job is about the whole folder.
 func (t *Target) checkReplacedSingle(ctx context.Context, replaced []fsys.Info) error {
 	i := slices.IndexFunc(replaced, func(f fsys.Info) bool { return f.Name == t.Single.Name })
+	name := path.Join(t.at.Name, t.Single.Name)
+	if i >= 0 && replaced[i].IsLink && !t.Single.OwnsFolder && !t.Single.ClearsFolder {
+		return filesource.Fatal(plugins.ReasonConfig, "replace "+t.location(name), "name the file that it points to, or remove the link",
+			errors.New("it is a symbolic link, and the file behind it would keep its old rows"))
+	}
 	if i < 0 || t.Single.CheckReplaced == nil {
 		return nil
 	}
-	name := path.Join(t.at.Name, t.Single.Name)
 	file, err := t.fs.Open(ctx, name)
 	if errors.Is(err, errNotExist) { // its receiver has just taken it
 		return nil

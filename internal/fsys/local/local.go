@@ -86,7 +86,9 @@ func (FS) List(ctx context.Context, dir string) ([]fsys.Info, error) {
 		if err != nil {
 			return nil, wrap("list", dir, err)
 		}
-		infos = append(infos, toInfo(e.Name(), fi))
+		info := toInfo(e.Name(), fi)
+		info.IsLink = e.Type()&fs.ModeSymlink != 0
+		infos = append(infos, info)
 	}
 	slices.SortFunc(infos, func(a, b fsys.Info) int { return strings.Compare(a.Name, b.Name) })
 	return infos, nil

@@ -124,6 +124,7 @@ func (f *FS) List(ctx context.Context, dir string) (list []fsys.Info, err error)
 				} else if err != nil {
 					info.Unreadable = "it is a link that cannot be followed"
 				}
+				info.IsLink = true
 			}
 			var ok bool
 			if info.Name, ok = f.decode(e.Name); !ok {
