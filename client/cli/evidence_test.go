@@ -64,6 +64,43 @@ func TestTotalIsLeftOutForGood(t *testing.T) {
 	d.has(countAndSum, "6 40.75")
 }
 
+func TestEachLabelOfATotalHasTheSameAnswers(t *testing.T) {
+	for _, label := range []string{"Total", ""} {
+		for answer, want := range map[string]string{"skip": "3 35.75", "always-skip": "3 35.75", "load": "4 71.5", "always-load": "4 71.5"} {
+			t.Run(label+" "+answer, func(t *testing.T) {
+				d := newDesk(t)
+				night := func() ran {
+					return d.copy(d.arrived("sales.csv", strings.Replace(salesWithTotal, "All", label, 1)), d.table("t"), "--replace")
+				}
+				d.answers(night().want(t, 2, "looks like a total", "--skip-last-rows 1"), answer)
+				night().want(t, 0).times(t, 0, "warning")
+				d.has(countAndSum, want)
+				if strings.HasPrefix(answer, "always") {
+					night().want(t, 0)
+				} else {
+					askedRun(t, night().want(t, 2))
+				}
+				d.has(countAndSum, want)
+			})
+		}
+	}
+}
+
+func TestSkipLeavesOutOnlyTheTotals(t *testing.T) {
+	for _, label := range []string{"All", "Total"} {
+		t.Run(label, func(t *testing.T) {
+			d := newDesk(t)
+			d.arrived("a1.csv", "branch,amount\nWest,1.00\nHill,2.00\n")
+			d.arrived("a2.csv", "branch,amount\nWest,4.00\nHill,4.00\n")
+			d.arrived("a3.csv", strings.Replace(salesWithTotal, "All", label, 1))
+			night := func() ran { return d.copy(d.path("in/*.csv"), d.table("t"), "--replace") }
+			d.answers(night().want(t, 2, "a3.csv"), "skip")
+			night().want(t, 0).times(t, 0, "warning")
+			d.has(countAndSum, "7 46.75")
+		})
+	}
+}
+
 func TestSumByChanceIsLoaded(t *testing.T) {
 	d := newDesk(t)
 	night := func() ran { return d.copy(d.arrived("sales.csv", salesWithTotal), d.table("t"), "--replace") }
@@ -72,6 +109,7 @@ func TestSumByChanceIsLoaded(t *testing.T) {
 	d.answers(night().want(t, 2), "always-load")
 	night().want(t, 0, "4 written")
 	night().want(t, 0, "4 written").times(t, 0, "warning")
+	d.copy(d.arrived("sales.csv", strings.Replace(salesWithTotal, "All", "Total", 1)), d.table("t"), "--replace").want(t, 2, "looks like a total")
 }
 
 func TestTotalAmongNewFilesAsks(t *testing.T) {
@@ -278,5 +316,22 @@ func TestSecondFileOfAPatternIsNotReplaced(t *testing.T) {
 	d.copy(d.arrived("a.jsonl", `{"id":1}`), d.arrived("b.jsonl", `{"other":1}`), "--replace").want(t, 0)
 	for range 2 { // weft has written the target
 		d.copy(d.file("in.csv", ofNorth), d.path("out.csv"), "--replace").want(t, 0)
+	}
+}
+
+func TestLinkIsNotReplacedByAFile(t *testing.T) {
+	const old, fresh = "id\n1\n", "id\n2\n"
+	d := newDesk(t)
+	source, real, link := d.arrived("new.csv", fresh), d.file("real.csv", old), d.path("cur.csv")
+	if err := os.Symlink("real.csv", link); err != nil {
+		t.Fatal(err)
+	}
+	d.copy(source, link, "--replace").want(t, 2, "is a symbolic link", "name the file that it points to")
+	if _, err := os.Readlink(link); err != nil || readText(t, real) != old {
+		t.Errorf("the refused run has changed the link or its file: %v", err)
+	}
+	d.copy(source, real, "--replace").want(t, 0)
+	if got := readText(t, link); got != fresh {
+		t.Errorf("the link shows %q", got)
 	}
 }

@@ -24,13 +24,16 @@ func evidenceIn(t *testing.T, files map[string]string) string {
 
 func TestSumIsEvidenceOfATotal(t *testing.T) {
 	for text, want := range map[string]question.Kind{
-		"a,n\nx,10\ny,20\nz,5\nAll,35\n":                question.TotalRow,
-		"a;n\nx;1,50\ny;2,25\nz;0\nw;1\nAlle;4,75\n":    question.TotalRow,
-		"id,n\n1,100\n2,250\n3,5\n9999,355\n":           question.TotalRow,
-		"id,quantity\n1,1\n2,1\n3,2\n4,4\n":             "",
-		"a,n\nx,1\ny,2\nz,3\n":                          "",
-		"a,n\nx,0\ny,0\nz,0\nAll,0\n":                   "",
-		"a,n\nx,10\ny,20\nz,5\nAll,35\nlast of all,7\n": "",
+		"a,n\nx,10\ny,20\nz,5\nAll,35\n":                 question.TotalRow,
+		"a;n\nx;1,50\ny;2,25\nz;0\nw;1\nAlle;4,75\n":     question.TotalRow,
+		"id,n\n1,100\n2,250\n3,5\n9999,355\n":            question.TotalRow,
+		"id,quantity\n1,1\n2,1\n3,2\n4,4\n":              "",
+		"a,n,price\nw,1,2.50\nx,1,4\ny,1,3\nz,3,1.20\n":  "",
+		"a,n,price\nw,1,2.50\nx,1,4\ny,1,3\nz,3,9.50\n":  question.TotalRow,
+		"a,n,mean\nw,10.50,2\nx,1,4\ny,1,3\nz,12.50,3\n": question.TotalRow,
+		"a,n\nx,1\ny,2\nz,3\n":                           "",
+		"a,n\nx,0\ny,0\nz,0\nAll,0\n":                    "",
+		"a,n\nx,10\ny,20\nz,5\nAll,35\nlast of all,7\n":  "",
 	} {
 		if got := evidenceIn(t, map[string]string{"f.csv": text}); got != string(want) {
 			t.Errorf("%q shows %q, want %q", text, got, want)
@@ -51,10 +54,27 @@ func TestAnswerLeavesOutTheTotalOfASheet(t *testing.T) {
 	}
 	for last, isTotal := range map[int]bool{35: true, 36: false} {
 		r := readerOf(t, write(t, sheet(10, 20, 5, last)), `{"path":["DIR"],"infer":true}`)
-		r.UseAnswers(func(question.Kind) string { return question.Skip })
+		r.UseAnswers(func(question.Kind) string { return question.AlwaysSkip })
 		_, err := r.Describe(t.Context())
 		if settings, _ := r.Inferred(); (err == nil) != isTotal || isTotal && !strings.Contains(string(settings), `"skipLastLines":1`) {
 			t.Errorf("with %d in the last row: %s, %v", last, settings, err)
+		}
+	}
+	files := map[string]string{"a.xlsx": sheet(10, 20, 5, 36)["f.xlsx"], "b.xlsx": sheet(10, 20, 5, 35)["f.xlsx"]}
+	r := readerOf(t, write(t, files), `{"path":["DIR"],"infer":true}`)
+	r.UseAnswers(func(question.Kind) string { return question.Skip })
+	if _, err := r.Describe(t.Context()); err != nil || len(r.config.found.TotalFiles) != 1 || !strings.HasSuffix(r.config.found.TotalFiles[0], "b.xlsx") {
+		t.Errorf("the answer skip gives %+v, %v", r.config.found, err)
+	}
+}
+
+func TestLabelledTotalHasAQuestionIfItsSumIsRight(t *testing.T) {
+	const rows = "id,shop,n\n1,x,10\n2,y,20\n"
+	for last, isAsked := range map[string]bool{"Total,,30\n": true, ",Total,30\n": true, ",,30\n": true, "All,,30\n": true,
+		"Total,,31\n": false, "Total,,30\nby Ann,,\n": false, "by Ann,,\n": false} {
+		_, err := readerOf(t, write(t, map[string]string{"f.csv": rows + last}), `{"path":["DIR"],"infer":true}`).Describe(t.Context())
+		if err == nil || (question.Of(err) != nil) != isAsked {
+			t.Errorf("%q: %v, with the question %v", last, err, question.Of(err))
 		}
 	}
 }

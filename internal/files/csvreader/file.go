@@ -108,7 +108,10 @@ func (l *layout) Options(p fileformat.Piece) (textfile.Options, error) {
 	} else if c.found != nil {
 		o.BrokenHint = "; check quote, escapeChar and fieldDelimiter"
 		o.RefusesDocuments = !c.Has("fileType") && !c.Has("fieldDelimiter") && !c.Has("skipLines")
-		o.RefusesTotal = !c.Has("skipLastLines")
+		o.RefusesTotal = c.judgesLastRows()
+		if c.endsWithTotal(p.Path) {
+			o.FooterLines, o.OnFooter = 1, nil
+		}
 	}
 	return o, nil
 }

@@ -58,6 +58,10 @@ type inferred struct {
 	MatchesSnakeCase bool `json:"snakeCase,omitempty"`
 	// Edges are the lines that the files have above and below their rows.
 	Edges edges `json:"edges,omitzero"`
+	// TotalFiles are the sorted paths of the files whose last row is left out by the answer of a person.
+	TotalFiles []string `json:"totalFiles,omitempty"`
+	// KeepsLastRows says that no last row is judged.
+	KeepsLastRows bool `json:"keepsLastRows,omitempty"`
 }
 
 // settings returns what was found, as a job would give it.
@@ -104,11 +108,11 @@ func (r *Reader) settle(ctx context.Context) error {
 			return filesource.Fatal(plugins.ReasonConfig, "read the inferred settings of the plan", "", err)
 		}
 	} else {
-		s := &sampler{Reader: r, found: found}
-		if err := s.infer(ctx); err != nil {
+		s, err := r.inferBesideTotals(ctx)
+		if err != nil {
 			return err
 		}
-		r.inferredColumns, r.findings = s.columns, s.findings
+		found, r.inferredColumns, r.findings = s.found, s.columns, s.findings
 	}
 	config, err := r.config.with(found)
 	if err == nil {

@@ -79,7 +79,7 @@ func (s *sampler) infer(ctx context.Context) error {
 	if config.joinsByName() && config.typed == nil && !s.skipsTypes { // any file may have a new column
 		s.sample = slices.Collect(files.All())
 	}
-	steps := []func(context.Context, *Config) error{s.findEncoding, s.findShape, s.comparePunctuation, s.findLineEnds, s.skipTotals, s.findEdges, s.findTypes}
+	steps := []func(context.Context, *Config) error{s.findEncoding, s.findShape, s.comparePunctuation, s.findLineEnds, s.findEdges, s.findTypes}
 	switch {
 	case config.typed != nil:
 		return nil
@@ -97,6 +97,9 @@ func (s *sampler) infer(ctx context.Context) error {
 	}
 	if s.skipsTypes {
 		steps = steps[:len(steps)-1]
+	}
+	if config.FileType != jsonLines {
+		steps = slices.Insert(steps, 0, s.skipTotals)
 	}
 	for _, step := range steps {
 		if err := step(ctx, config); err != nil {

@@ -207,7 +207,7 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 			case isBroken:
 				err = nil
 			case err == io.EOF:
-				if hasOtherWidth && !t.config.Has("skipLastLines") {
+				if hasOtherWidth && t.config.judgesLastRows() {
 					t.warn("skipLastLines", textfile.FooterHint(), "the last line of %s has other fields than the rows, and may be a total", text.Name)
 				}
 				if t.found.SkipLastLines > 0 && buffer == nil {

@@ -32,6 +32,8 @@ type sheet struct {
 	ahead   []xlsxfile.Row
 	isAtEnd bool
 	count   int
+	// skipped is the number of last rows that are left out.
+	skipped int
 	edges   sheetEdges
 }
 
@@ -73,6 +75,9 @@ func (r *Reader) openSheet(c *Config, raw io.Reader, path string) (*sheet, error
 		return s, err
 	}
 	s.edges.check = skipCheck{r, c, path}
+	if s.skipped = c.SkipLastLines; c.endsWithTotal(path) {
+		s.skipped = 1
+	}
 	if err = s.choose(s.book); err == nil {
 		s.merged, err = s.book.Merged(s.Sheet) // it also finds a wrong checksum, before any row moves
 	}
@@ -146,8 +151,7 @@ func (s *sheet) choose(book *xlsxfile.Workbook) error {
 
 // next returns the next row that has a value, or io.EOF.
 func (s *sheet) next() (xlsxfile.Row, error) {
-	skipped := s.config.SkipLastLines
-	for !s.isAtEnd && len(s.ahead) <= max(skipped, 1) {
+	for !s.isAtEnd && len(s.ahead) <= max(s.skipped, 1) {
 		row, err := s.rows.Next()
 		if s.isAtEnd = err == io.EOF; err != nil && !s.isAtEnd {
 			return row, s.explain(err)
@@ -168,13 +172,13 @@ func (s *sheet) next() (xlsxfile.Row, error) {
 			s.ahead = append(s.ahead, row)
 		}
 	}
-	if len(s.ahead) <= skipped {
+	if len(s.ahead) <= s.skipped {
 		return xlsxfile.Row{}, io.EOF
 	}
 	row := s.ahead[0]
 	s.ahead, s.count = s.ahead[1:], s.count+1
 	first := row.Cells[slices.IndexFunc(row.Cells, func(c xlsxfile.Cell) bool { return !isBlankCell(c) })]
-	if len(s.ahead) == 0 && s.count > 1 && len(row.Cells) > 1 && !s.config.Has("skipLastLines") && textfile.IsTotal(first.Text) {
+	if len(s.ahead) == 0 && s.count > 1 && len(row.Cells) > 1 && s.config.judgesLastRows() && textfile.IsTotal(first.Text) {
 		return row, textfile.TotalError(s.path)
 	}
 	return row, nil
@@ -182,7 +186,7 @@ func (s *sheet) next() (xlsxfile.Row, error) {
 
 // refuseTotalsRow refuses a sheet whose table has a row of totals, unless the job says which rows to skip.
 func (s *sheet) refuseTotalsRow() error {
-	if s.config.Has("skipLastLines") || s.config.SkipLastLines > 0 {
+	if !s.config.judgesLastRows() || s.skipped > 0 {
 		return nil
 	}
 	row, err := s.book.TotalsRow(s.Sheet)
@@ -190,7 +194,7 @@ func (s *sheet) refuseTotalsRow() error {
 		return s.explain(err)
 	}
 	return filesource.Fatal(plugins.ReasonConfig, "read "+s.path, textfile.FooterHint(),
-		fmt.Errorf("row %d has the totals of a table, not data", row))
+		fmt.Errorf("row %d has the totals of a table: %w", row, textfile.ErrTotal))
 }
 
 func isBlankCell(c xlsxfile.Cell) bool { return len(bytes.TrimSpace(c.Text)) == 0 }

@@ -111,9 +111,15 @@ func (r *Reader) inspect(ctx context.Context, files *filesource.FileList) error 
 }
 
 // Check implements plugins.Checker. It leaves the types of a large CSV file to the plan, which needs them anyway.
+// It also leaves a total to the plan, because only that knows the answers of a person.
 func (r *Reader) Check(ctx context.Context) []plugins.Finding {
 	search := r.search()
-	search.Inspect = func(ctx context.Context, files *filesource.FileList) error {
+	search.Inspect = func(ctx context.Context, files *filesource.FileList) (err error) {
+		defer func() {
+			if errors.Is(err, textfile.ErrTotal) {
+				err = nil
+			}
+		}()
 		if r.config.Infer && r.config.found == nil && files.Bytes > headBytes {
 			s := &sampler{Reader: r, found: new(inferred), skipsTypes: true}
 			if err := s.infer(ctx); err != nil || s.isText {

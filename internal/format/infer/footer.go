@@ -21,12 +21,14 @@ type Footer struct {
 	addends int
 	// isSmallSum says that each such sum is a whole number below 100. hasNumber says that the row has a number other than 0.
 	isSmallSum, hasNumber bool
+	// hasOtherNumber says that one of its numbers is no sum, and isCalledTotal that it has a sum and begins with such a word.
+	hasOtherNumber, isCalledTotal bool
 	// lacksLabel says that this row has no first value, and hadNoLabel that an earlier one had none.
 	lacksLabel, hadNoLabel bool
-	// label is the first value of that row, and hasGap says that it lacks a value.
-	label          []byte
-	hasGap         bool
-	number, amount []byte
+	// label is the first value of that row, and labelAbove that of the row before. hasGap says that the last one lacks a value.
+	label, labelAbove []byte
+	hasGap            bool
+	number, amount    []byte
 }
 
 // sum adds the values of a column that are not 0.
@@ -43,15 +45,16 @@ func (e *Footer) Add(fields [][]byte) {
 		return
 	}
 	e.rows, e.hasInnerRemark, e.remarks, e.addends = e.rows+1, e.hasInnerRemark || e.remarks > 0, 0, 0
-	e.isSmallSum, e.hasNumber = true, false
+	e.isSmallSum, e.hasNumber, e.hasOtherNumber = true, false, false
 	e.hadNoLabel, e.lacksLabel = e.hadNoLabel || e.lacksLabel, !isFilled(fields[0])
-	e.label = append(e.label[:0], fields[0]...)
+	e.label, e.labelAbove = append(e.labelAbove[:0], fields[0]...), e.label
 	e.hasGap = slices.ContainsFunc(fields, func(field []byte) bool { return !isFilled(field) })
 	e.sums = append(e.sums, make([][2]sum, max(0, len(fields)-len(e.sums)))...)
 	for i, field := range fields {
 		if field = e.withoutCurrency(bytes.TrimSpace(field)); len(field) == 0 || len(field) > maxNumberBytes || field[len(field)-1]-'0' > 9 {
 			continue
 		}
+		isNumber, isSum := false, false
 		for n, notation := range [...]notation{{'.', ","}, {',', "."}} {
 			var ok bool
 			if e.number, _, ok = textfile.AppendNumber(e.number[:0], field, notation.decimal, notation.thousands); !ok {
@@ -60,14 +63,16 @@ func (e *Footer) Add(fields [][]byte) {
 			if x, err := strconv.ParseFloat(string(e.number), 64); err == nil && x != 0 {
 				s := &e.sums[i][n]
 				if math.Abs(x-s.total) <= 1e-9*math.Abs(x) {
-					e.addends = max(e.addends, s.count)
+					e.addends, isSum = max(e.addends, s.count), true
 					e.isSmallSum = e.isSmallSum && math.Abs(x) < 100 && x == math.Trunc(x)
 				}
-				e.hasNumber = true
+				isNumber = true
 				s.total, s.count = s.total+x, s.count+1
 			}
 		}
+		e.hasNumber, e.hasOtherNumber = e.hasNumber || isNumber, e.hasOtherNumber || isNumber && !isSum
 	}
+	e.isCalledTotal = e.addends > 0 && textfile.IsTotal(fields[slices.IndexFunc(fields, isFilled)])
 }
 
 // withoutCurrency returns the number of an amount such as -$7.50, and any other field as it is.
@@ -112,9 +117,22 @@ func (e *Footer) MentionsTotal() bool {
 }
 
 // HasSum reports whether the last row has the sum of more rows than 1, 2 and 3 would explain. Small numbers often add up by
-// chance, so they do not count in a row that begins with an id or a date.
+// chance, so they do not count in a row that begins with an id or a date, or has another number that does not add up.
 func (e *Footer) HasSum() bool {
-	return e.addends >= 3 && (!e.isSmallSum || !looksTyped(string(bytes.TrimSpace(e.label))))
+	return e.addends >= 3 && (!e.isSmallSum || !e.hasOtherNumber && !isTyped(e.label))
+}
+
+func isTyped(label []byte) bool { return looksTyped(string(bytes.TrimSpace(label))) }
+
+// ShowsTotal reports whether the last line has the sum of the rows above, and chance does not explain that.
+func (e *Footer) ShowsTotal() bool {
+	hasWordForID := e.addends >= 2 && e.hasGap && isTyped(e.labelAbove) && !isTyped(e.label)
+	return !e.EndsWithRemark() && (e.isCalledTotal || e.IsTotal() || e.HasSum() || hasWordForID)
+}
+
+// LabelOfSum returns the first value of the last line, if that has the sum of the rows above, however few they are.
+func (e *Footer) LabelOfSum() (label string, hasSum bool) {
+	return string(bytes.TrimSpace(e.label)), e.addends > 0 && !e.EndsWithRemark()
 }
 
 // EndsWithRemark reports whether the last line has nothing but words in its first field.

@@ -132,10 +132,12 @@ func MentionsTotal(cell string) bool {
 	return len(words) > 0 && (IsTotal(words[0]) || IsTotal(words[len(words)-1]))
 }
 
+// ErrTotal is the cause of a TotalError.
+var ErrTotal = errors.New("the last line looks like a total or a remark, not like a row")
+
 // TotalError is the error of a file that seems to end with a total or a remark.
 func TotalError(name string) error {
-	problem := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "read " + name,
-		Err: errors.New("the last line looks like a total or a remark, not like a row")}
+	problem := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "read " + name, Err: ErrTotal}
 	return problem.WithAdvice(FooterHint())
 }
 
