@@ -68,6 +68,35 @@ func TestLoginsObeyTheTLSOfPsqlAndMysql(t *testing.T) {
 	weftAt(t, home, nil, "head", s.url+"/orders").want(t, 0)
 }
 
+func TestRefusedTLSNamesItsDemand(t *testing.T) {
+	t.Parallel()
+	postgres, err := cluster.StartPostgres(t.Context(), cluster.PostgresOptions{Server: map[string]string{"ssl": "off"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer postgres.Close()
+	mariadb, err := cluster.StartMariaDB(t.Context(), cluster.DatabaseOptions{Server: map[string]string{"ssl": "0", "ssl-ca": "", "ssl-cert": "", "ssl-key": ""}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer mariadb.Close()
+	home := t.TempDir()
+	rows := write(t, filepath.Join(home, "rows.csv"), "id\n1\n")
+	options := write(t, filepath.Join(home, ".my.cnf"), "[client]\npassword="+cluster.DatabasePassword+"\nssl-mode=REQUIRED\n")
+	environ := []string{"PGPASSWORD=" + cluster.DatabasePassword, "PGSSLMODE=require"}
+	for url, demand := range map[string]string{
+		"postgresql://" + cluster.DatabaseUser + "@" + postgres.Addr() + "/postgres": "PGSSLMODE",
+		"mysql://" + cluster.DatabaseUser + "@" + mariadb.Addr() + "/mysql":          "ssl-mode in " + options,
+	} {
+		for _, args := range [][]string{{"copy", rows, url + "/t"}, {"copy", url + "/t", "-"}, {"ls", url}} {
+			if r := weftAt(t, home, environ, args...); r.code == 0 || !strings.Contains(r.stderr, demand+" demands TLS") {
+				t.Errorf("weft %v ends with %d:\n%s", args, r.code, r.stderr)
+			}
+		}
+		weftAt(t, home, environ, "copy", rows, url+"/t", "--writer=tls.mode=off").want(t, 0)
+	}
+}
+
 func TestURLInAVariable(t *testing.T) {
 	t.Parallel()
 	s := newShop(t)

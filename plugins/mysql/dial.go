@@ -27,6 +27,9 @@ func dial(ctx context.Context, s sqlconn.Login, configure client.Option) (*clien
 // orWithoutTLS connects again without TLS if the server lacks it and the job allows that.
 func orWithoutTLS[T any](s sqlconn.Login, connect func(sqlconn.Login) (T, error)) (T, error) {
 	conn, err := connect(s)
+	if err != nil && !s.AllowPlaintext && lacksTLS(err) {
+		return conn, s.ExplainTLS(err)
+	}
 	if err == nil || s.TLS == nil || !s.AllowPlaintext || !lacksTLS(err) && !mayLackTLS(err) {
 		return conn, err
 	}

@@ -18,11 +18,14 @@ func (e connectError) Error() string {
 		return head
 	}
 	tries := slices.Compact(strings.Split(rest, "\n\t"))
-	if others := slices.DeleteFunc(slices.Clone(tries), func(try string) bool { return strings.HasSuffix(try, "server refused TLS connection") }); len(others) > 0 {
+	if others := slices.DeleteFunc(slices.Clone(tries), lacksTLS); len(others) > 0 {
 		tries = others
 	}
 	return head + " " + strings.Join(tries, "; ")
 }
+
+// lacksTLS recognizes the library's text about a server without TLS.
+func lacksTLS(text string) bool { return strings.HasSuffix(text, "server refused TLS connection") }
 
 // Unwrap returns the error of the library.
 func (e connectError) Unwrap() error { return e.error }

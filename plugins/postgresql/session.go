@@ -86,7 +86,9 @@ func open(ctx context.Context, config *pgconn.Config, login sqlconn.Login, setup
 	defer cancel()
 	pg, err := pgconn.ConnectConfig(limited, config)
 	if err != nil {
-		err = connectError{err}
+		if err = (connectError{err}); lacksTLS(err.Error()) {
+			err = login.ExplainTLS(err)
+		}
 	} else {
 		s := &session{pg: pg, Login: login, serverZone: pg.ParameterStatus("TimeZone")}
 		s.in = newMessages(pgconnReader{pg.Conn(), in}, login.IdleTimeout)

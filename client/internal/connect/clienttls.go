@@ -41,7 +41,7 @@ func addClientTLS(s *backend.Session, given, open *job.Spec) (found []diag.Diagn
 			continue
 		}
 		edits := job.Edits{}
-		for _, setting := range [][2]string{{"mode", added.Mode}, {"ca", added.CA}, {"cert", added.Cert}, {"key", added.Key}} {
+		for _, setting := range [][2]string{{"mode", added.Mode}, {"modeFrom", added.ModeFrom}, {"ca", added.CA}, {"cert", added.Cert}, {"key", added.Key}} {
 			if setting[1] == "" {
 				continue
 			}

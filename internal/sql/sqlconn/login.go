@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -20,6 +21,8 @@ type Login struct {
 	TLS      *tls.Config // nil for none
 	// AllowPlaintext allows a server without TLS.
 	AllowPlaintext bool
+	// TLSFrom is the setting of psql or mysql that demands TLS; empty if the job itself decides.
+	TLSFrom string
 	// ConnectTimeout is for connecting and logging in.
 	ConnectTimeout time.Duration
 	// QueryTimeout limits the wait for the first row, and each catalog query.
@@ -41,8 +44,17 @@ func (s *Servers) Login(system System, e Endpoint, t Target, address string) (Lo
 	query := seconds(s.QueryTimeOut, 1000)
 	connect := system.Timeout(t, "connecttimeout", s.ConnectTimeout, 10)
 	return Login{Address: address, User: e.User, Password: e.Password, Database: t.Database,
-		TLS: config, AllowPlaintext: security.Mode == tlsconfig.Preferred, QueryTimeout: query, IdleTimeout: query,
+		TLS: config, AllowPlaintext: security.Mode == tlsconfig.Preferred, TLSFrom: security.ModeFrom, QueryTimeout: query, IdleTimeout: query,
 		ConnectTimeout: connect, Route: Route{s.SSH.jumpHost(connect), s.SSH.address()}}, nil
+}
+
+// ExplainTLS gets the error of a server without TLS. It adds a hint if the demand is not in the job, where the user would look.
+func (l Login) ExplainTLS(err error) error {
+	if l.TLSFrom == "" {
+		return err
+	}
+	hint := remedy.Hint("%s demands TLS. Turn on TLS 1.2 in the server; or change that setting, and %s", l.TLSFrom, remedy.NewRun)
+	return Fatal("", plugins.ReasonConfig, hint, "%w", err)
 }
 
 // Timeout returns the timeout from a URL parameter, or else setting in seconds. If setting is 0, it

@@ -55,16 +55,16 @@ func (o option) read() (string, error) {
 	return string(text), nil
 }
 
-// demands are what a client asks of TLS. mode is empty if the client also accepts a plain connection.
+// demands are what a client asks of TLS. mode is empty if the client also accepts a plain connection. modeFrom names its option.
 type demands struct {
-	mode          string
-	ca, cert, key option
+	mode, modeFrom string
+	ca, cert, key  option
 }
 
 // beyond returns the demands about which a job says nothing, and reads their files.
 func (d demands) beyond(own tlsconfig.TLS) (added tlsconfig.TLS, err error) {
 	if own.Mode == "" {
-		added.Mode = d.mode
+		added.Mode, added.ModeFrom = d.mode, d.modeFrom
 	}
 	if own.CA == "" && d.ca.value != "" && verifies(cmp.Or(own.Mode, d.mode)) {
 		if added.CA, err = d.ca.read(); err != nil {
@@ -146,13 +146,16 @@ func postgresDemands(own tlsconfig.TLS, home string, getenv func(string) string)
 	root := orDefault("sslrootcert", "root.crt")
 	switch mode := o["sslmode"]; {
 	case root.value == "system":
-		d.mode = tlsconfig.VerifyFull
+		d.mode, d.modeFrom = tlsconfig.VerifyFull, root.name
 	case mode.value == "require", mode.value == "" && strings.HasPrefix(o["requiressl"].value, "1"):
 		if d.mode = tlsconfig.Required; exists(root.value) {
 			d.mode = tlsconfig.VerifyCA
 		}
+		if d.modeFrom = mode.name; mode.value == "" {
+			d.modeFrom = o["requiressl"].name
+		}
 	case verifies(mode.value): // weft has the same names for these modes
-		d.mode = mode.value
+		d.mode, d.modeFrom = mode.value, mode.name
 	case mode.value == "disable" && own.Mode == "":
 		return d, nil
 	case !slices.Contains([]string{"", "disable", "allow", "prefer"}, mode.value):
@@ -193,15 +196,16 @@ func mysqlDemands(_ tlsconfig.TLS, home string, _ func(string) string) (d demand
 	case mode.value != "" && !isKnown:
 		return d, fmt.Errorf("%s has the unknown value %q", mode.name, mode.value)
 	case isOn(values["ssl-verify-server-cert"]):
-		d.mode = tlsconfig.VerifyFull
+		d.mode, d.modeFrom = tlsconfig.VerifyFull, get("ssl-verify-server-cert").name
 	case strings.EqualFold(mode.value, "DISABLED"), mode.value == "" && values["ssl"] != "" && !isOn(values["ssl"]):
 		return demands{}, nil
+	case isKnown && stated == "":
 	case isKnown:
-		d.mode = stated
+		d.mode, d.modeFrom = stated, mode.name
 	case d.ca.value != "":
-		d.mode = tlsconfig.VerifyCA
+		d.mode, d.modeFrom = tlsconfig.VerifyCA, d.ca.name
 	case isOn(values["ssl"]):
-		d.mode = tlsconfig.Required
+		d.mode, d.modeFrom = tlsconfig.Required, get("ssl").name
 	}
 	for _, name := range []string{"ssl-capath", "ssl-cipher", "ssl-crl", "ssl-crlpath", "ssl-fp", "ssl-fplist", "tls-ciphersuites"} {
 		if values[name] != "" {

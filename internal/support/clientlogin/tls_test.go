@@ -99,7 +99,11 @@ func TestDemandsForTLS(t *testing.T) {
 				}
 				return
 			}
-			if err != nil || got != c.want {
+			from := got.ModeFrom
+			if (from != "") != (got.Mode != "") || !strings.Contains(c.environ, from) && !strings.Contains(from, home) {
+				t.Errorf("the mode %q is said to come from %q", got.Mode, from)
+			}
+			if got.ModeFrom = ""; err != nil || got != c.want {
 				t.Fatalf("got %+v and %v, want %+v", got, err, c.want)
 			}
 			if _, err := got.Config("db1:1"); err != nil {

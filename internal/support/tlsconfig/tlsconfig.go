@@ -22,6 +22,7 @@ type TLS struct {
 	Cert       string `json:"cert" level:"advanced" doc:"A PEM file with the client's certificate."`
 	Key        string `json:"key" level:"advanced" doc:"A PEM file with the private key of cert."`
 	ServerName string `json:"serverName" level:"advanced" doc:"The name in the server's certificate. Default: the host."`
+	ModeFrom   string `json:"modeFrom,omitempty" level:"hidden" doc:"The setting of psql or mysql from which weft has taken the mode."`
 }
 
 // The modes of TLS.
