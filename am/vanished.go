@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/am/schemacopy"
 	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -59,6 +60,9 @@ func (v *vanishedTables) retire(ctx context.Context, list []job.Table) error {
 	retire := func(ctx context.Context) error {
 		began := time.Now()
 		found, err := v.find(ctx, list)
+		if err == nil {
+			err = v.answers.RefuseForbidden(ctx, v.Options, found, list)
+		}
 		if err != nil {
 			return err
 		}
@@ -78,7 +82,7 @@ func (v *vanishedTables) retire(ctx context.Context, list []job.Table) error {
 	}
 	err := retry.Call(ctx, step.PlanDeadline, searchStep, retire)
 	switch reason := plugins.ReasonOf(err); {
-	case err == nil || ctx.Err() != nil || reason == plugins.ReasonFenced:
+	case err == nil || ctx.Err() != nil || reason == plugins.ReasonFenced || question.Of(err) != nil:
 		return err
 	case reason != plugins.ReasonAuth && reason != plugins.ReasonUnreachable: // the tables report those
 		v.Log.Warn("the targets of vanished tables may keep their foreign keys", "subject", "tables", "err", err)

@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -37,13 +38,13 @@ func RefuseMassDrop(found []Vanished, list []job.Table) error {
 		Err: fmt.Errorf("--prune would drop %d of the %d tables", len(dropped), len(dropped)+len(list))}).
 		WithAdvice(remedy.Hint("check that the source is complete. Then drop them by hand, or run it once with %s %s",
 			remedy.Prune, remedy.AllowMassDelete))
-	return questionOfDrop(dropped).Counting(int64(len(dropped)), int64(len(dropped)+len(list))).Mark(refusal)
+	return questionOfTables(question.MassDrop, dropped).Counting(int64(len(dropped)), int64(len(dropped)+len(list))).Mark(refusal)
 }
 
-// questionOfDrop returns a question whose answer holds for exactly these tables.
-func questionOfDrop(dropped []Vanished) question.Question {
+// questionOfTables returns a question whose answer holds for exactly these tables.
+func questionOfTables(kind question.Kind, tables []Vanished) question.Question {
 	var names []string
-	for _, v := range dropped {
+	for _, v := range tables {
 		names = append(names, v.Target)
 	}
 	slices.Sort(names)
@@ -51,10 +52,10 @@ func questionOfDrop(dropped []Vanished) question.Question {
 	if len(names) > mostNamedTables {
 		subject += fmt.Sprintf(" and %d more", len(names)-mostNamedTables)
 	}
-	return question.MassDrop.About(subject, names)
+	return kind.About(subject, names)
 }
 
-// DropAnswers finds the answer to the refusal of RefuseMassDrop. The ledger of the first table of the job keeps it.
+// DropAnswers finds the answers about vanished tables. The ledger of the first table of the job keeps them.
 type DropAnswers struct {
 	// Root is the state folder. It is zero in a plan.
 	Root checkpoint.Root
@@ -69,19 +70,40 @@ func (a *DropAnswers) Refuse(ctx context.Context, o Options, found []Vanished, l
 	if q == nil || a.used != nil && a.used.Covers(*q) {
 		return nil
 	}
-	var choice *question.Choice
-	err := a.withLedger(ctx, o, list[0], func(t *jobledger.Target) (err error) {
-		choice, err = t.FindAnswer(ctx, *q)
+	choice, err := a.answerTo(ctx, o, list[0], refusal)
+	if err == nil {
+		a.used = choice
+	}
+	return err
+}
+
+// RefuseForbidden stops a run that would leave out a table which it has loaded before, because the account has lost its privilege.
+// A dropped table is no reason, because its target lacks nothing.
+func (a *DropAnswers) RefuseForbidden(ctx context.Context, o Options, found []Vanished, list []job.Table) error {
+	denied := slices.DeleteFunc(slices.Clone(found), func(v Vanished) bool { return !v.IsOfJob || !v.isDenied })
+	if len(denied) == 0 || len(list) == 0 {
+		return nil
+	}
+	q := questionOfTables(question.ForbiddenTables, denied).Counting(int64(len(denied)), 0)
+	hint := remedy.Hint("grant it SELECT again, or leave such a table out with %s", remedy.Exclude)
+	_, err := a.answerTo(ctx, o, list[0], q.Mark(fault.Fatal(plugins.ReasonPermission, hint,
+		"the account may no longer read the source of %s, so the target would keep old rows", q.Subject)))
+	return err
+}
+
+// answerTo returns the answer to the question of a refusal, or else that refusal.
+func (a *DropAnswers) answerTo(ctx context.Context, o Options, first job.Table, refusal error) (choice *question.Choice, _ error) {
+	err := a.withLedger(ctx, o, first, func(t *jobledger.Target) (err error) {
+		choice, err = t.FindAnswer(ctx, *question.Of(refusal))
 		return err
 	})
 	if err != nil && plugins.ClassOf(err) == plugins.Transient { // of any other error, the refusal says more
-		return err
+		return nil, err
 	}
 	if choice == nil {
-		return refusal
+		return nil, refusal
 	}
-	a.used = choice
-	return nil
+	return choice, nil
 }
 
 // End follows the drop, so that a later one is refused again.

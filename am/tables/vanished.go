@@ -21,6 +21,8 @@ type Vanished struct {
 	IsGone bool
 	// IsOfJob says that the job would write to it if its table came back. Only then is StaleTable set.
 	IsOfJob bool
+	// isDenied says that the source forbids the account to read its table.
+	isDenied bool
 
 	name  string
 	place *place
@@ -207,6 +209,9 @@ func (s *vanishedSearch) examine(ctx context.Context, p *place, table plugins.Ke
 	}
 	if prover := abilities.OfReader(reader).AbsenceProver; prover != nil {
 		v.IsGone, err = prover.IsAbsent(ctx, kept.Origin.Schema, kept.Origin.Name)
+	}
+	if prover := abilities.OfReader(reader).DenialProver; prover != nil && err == nil && isSelected && !v.IsGone {
+		v.isDenied, err = prover.IsDenied(ctx, kept.Origin.Schema, kept.Origin.Name)
 	}
 	if err == nil && isSelected {
 		err = s.claim(ctx, &v, one, kept)

@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -24,9 +25,11 @@ type Reader struct {
 	Inferrer          plugins.Inferrer
 	Rememberer        filesource.Rememberer
 	Witness           filesource.Witness
+	Asker             question.Asker
 	SchemalessReader  plugins.SchemalessReader
 	WorkbookReader    plugins.WorkbookReader
 	AbsenceProver     plugins.AbsenceProver
+	DenialProver      sqlread.DenialProver
 	Inventory         inventory.Lister
 	SchemaSource      sqlschema.Database
 	NaNKeeper         sqlread.NaNKeeper
@@ -87,9 +90,11 @@ func OfReader(plugin any) *Reader {
 	find(plugin, &r.Inferrer)
 	find(plugin, &r.Rememberer)
 	find(plugin, &r.Witness)
+	find(plugin, &r.Asker)
 	find(plugin, &r.SchemalessReader)
 	find(plugin, &r.WorkbookReader)
 	find(plugin, &r.AbsenceProver)
+	find(plugin, &r.DenialProver)
 	find(plugin, &r.Inventory)
 	find(plugin, &r.SchemaSource)
 	find(plugin, &r.NaNKeeper)

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/sql/sqlsum"
 	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -24,6 +25,7 @@ type Writer struct {
 	// The plan, and the table.
 	Checker           plugins.Checker
 	Mapper            plugins.Mapper
+	Asker             question.Asker
 	TargetRecorder    plugins.TargetRecorder
 	TableCreator      plugins.TableCreator
 	MissingFinder     plugins.MissingFinder
@@ -118,6 +120,7 @@ func OfWriter(plugin any) *Writer {
 
 	find(plugin, &w.Checker)
 	find(plugin, &w.Mapper)
+	find(plugin, &w.Asker)
 	find(plugin, &w.TargetRecorder)
 	find(plugin, &w.TableCreator)
 	find(plugin, &w.MissingFinder)

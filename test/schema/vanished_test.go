@@ -92,7 +92,12 @@ func TestPruneKeepsWhatTheAccountCannotSee(t *testing.T) {
 	source.User = "few_" + source.Name
 	account := source.User + "@'127.0.0.1'"
 	source.Exec("CREATE USER "+account+" IDENTIFIED BY 'test'", "GRANT SELECT ON t TO "+account)
-	source.SyncSays(target, 0, "--prune keeps hidden, because the source may only hide", "--prune")
+	u, sync := dbrig.NewUser(t, nil), []string{"sync", source.URL(), target.URL()}
+	u.Says(6, "may no longer read the source of hidden", append(sync, "--run-id=asked")...)
+	u.Says(0, "SUCCEEDED", append(sync, "--exclude=hidden")...)
+	u.Says(0, "accepted", "accept", "asked", "always-skip")
+	u.Says(0, "SUCCEEDED", sync...)
+	u.Says(0, "--prune keeps hidden, because the source may only hide", append(sync, "--prune")...)
 	expectTables(target, true, "hidden")
 }
 
