@@ -63,8 +63,7 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 		if key.isOfSync {
 			return nil, nil
 		}
-		weaker.Report(o.Log, weaker.UnsearchedKeys)
-		return keyFinding(plugins.Warn, mergeHint, "%s, and the query may change data, so weft cannot search it first; of rows with one key the target keeps only one", doubt), nil
+		return askAboutUnsearchedKeys(o, mergeHint, doubt+", and the query may change data, so weft cannot search it first")
 	}
 	supersedes = supersedes && !key.isOfSync
 	plan.KeepsOrder = supersedes
@@ -73,6 +72,9 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 	}
 	if !o.ScansKeys {
 		return keyFinding(plugins.Note, "", "%s, so the run first searches the source for rows with one key", doubt), nil
+	}
+	if o.Spec.AnswerTo(question.UnsearchedKeys) != "" { // the plan that has asked has done the search
+		return askAboutUnsearchedKeys(o, mergeHint, doubt)
 	}
 
 	if o.Log != nil {
@@ -88,11 +90,8 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 	if key.isOfSync {
 		return nil, refuseRepeats(found, doubt, key.hint(source, plan))
 	}
-	if found.isPartial {
-		weaker.Report(o.Log, weaker.UnsearchedKeys)
-	}
 	if supersedes {
-		return checkOrder(found, remedy.Of(info.OrderHint, info.OrderAdvice))
+		return checkOrder(o, found, remedy.Of(info.OrderHint, info.OrderAdvice))
 	}
 	// The rows of files have an order, which one slot keeps. The last row of a key is then the one that is meant.
 	isOrdered := source == nil && (len(plan.Splits) == 1 || o.Spec.Setting.Channel <= 1)
@@ -104,8 +103,11 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 			Err: fmt.Errorf("the target would lose %s, because different rows have one key there, such as %s: %s",
 				phrase.Plural(found.conflicts, "row"), found.example, doubt)}).WithAdvice(hint)
 		return nil, question.RepeatedKeys.About("", doubt).Counting(int64(found.conflicts), 0).Mark(refusal)
-	case found.isPartial:
-		return keyFinding(plugins.Warn, mergeHint, "%s, and weft could not search all rows; of rows with one key the target keeps only one", doubt), nil
+	case found.isPartial && !isOrdered:
+		return askAboutUnsearchedKeys(o, mergeHint, doubt+", and weft could not search all rows")
+	case found.isPartial: // a repeated key would not stop this run either
+		weaker.Report(o.Log, weaker.UnsearchedKeys)
+		return keyFinding(plugins.Warn, mergeHint, "%s, and weft could not search all rows; the target keeps the last row of each key", doubt), nil
 	case found.repeats > 0:
 		return keyFinding(plugins.Warn, mergeHint, "the source repeats a key in %s, such as %s; the target keeps the last row of each key",
 			phrase.Plural(found.repeats, "row"), found.example), nil
@@ -113,6 +115,19 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 		return keyFinding(plugins.Warn, mergeHint, "%s, so a row may replace a different one of an earlier run", doubt), nil
 	}
 	return nil, nil
+}
+
+// askAboutUnsearchedKeys stops an upsert that may lose rows, until a person has answered.
+func askAboutUnsearchedKeys(o Options, hint plugins.Advice, why string) ([]plugins.Finding, error) {
+	const loss = "%s; of rows with one key the target keeps only one"
+	isAnswered := o.Spec.AnswerTo(question.UnsearchedKeys) != ""
+	if !isAnswered && o.mayAsk() {
+		return nil, question.UnsearchedKeys.About("").Mark(fault.Fatal(plugins.ReasonRepeatedKey, hint, loss, why))
+	}
+	if weaker.Report(o.Log, weaker.UnsearchedKeys); isAnswered {
+		return nil, nil
+	}
+	return keyFinding(plugins.Warn, hint, loss, why), nil
 }
 
 // refuseRepeats also counts equal rows, as the commit of a sync does. That commit finds what a partial search has missed.
@@ -146,7 +161,7 @@ func dependsOnOrder(spec *job.Spec, writer *abilities.Writer, key upsertKey) boo
 }
 
 // checkOrder refuses a key that has different last rows in two splits. Splits run in any order.
-func checkOrder(found duplicates, orderHint plugins.Advice) ([]plugins.Finding, error) {
+func checkOrder(o Options, found duplicates, orderHint plugins.Advice) ([]plugins.Finding, error) {
 	hint := remedy.Hint("%s. %s", orderHint, mergeHint)
 	switch {
 	case found.conflicts > 0:
@@ -155,7 +170,7 @@ func checkOrder(found duplicates, orderHint plugins.Advice) ([]plugins.Finding, 
 			WithAdvice(hint)
 		return nil, question.RepeatedKeys.About("").Counting(int64(found.conflicts), 0).Mark(refusal)
 	case found.isPartial:
-		return keyFinding(plugins.Warn, hint, "weft could not search all rows; if several partitions have one key, an older row may stay"), nil
+		return askAboutUnsearchedKeys(o, hint, "weft could not search all rows, so an older row of another partition may stay")
 	}
 	return nil, nil
 }

@@ -22,10 +22,22 @@ import (
 // Evidence of a wrong result stops a run before it changes anything. A reader reports it, and this file makes a question of it.
 // Make finds the answer, and plans again. describe then passes the answer to the reader.
 
-// refuseEvidence returns the first question that no person has answered. The jobs of other tools give the results of those.
-func refuseEvidence(o Options, found []filesource.Evidence) error {
+// mayAsk reports whether evidence stops this plan. The jobs of other tools give the results of those.
+func (o Options) mayAsk() bool {
 	isProbe := o.inbox == nil || o.inbox.only != nil // a sketch, or the search for bad files
-	if isProbe || o.Spec.Dialect != plugins.DialectNative || o.Spec.FrontEnd() == remedy.Sqoop {
+	return !isProbe && o.Streamed == nil && o.Spec.Dialect == plugins.DialectNative && o.Spec.FrontEnd() != remedy.Sqoop
+}
+
+// letAsk allows a plugin its own questions. asker may be nil.
+func (o Options) letAsk(asker question.Asker) {
+	if asker != nil && o.mayAsk() {
+		asker.UseAnswers(o.Spec.AnswerTo)
+	}
+}
+
+// refuseEvidence returns the first question that no person has answered.
+func refuseEvidence(o Options, found []filesource.Evidence) error {
+	if !o.mayAsk() {
 		return nil
 	}
 	for _, e := range found {

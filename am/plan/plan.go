@@ -303,6 +303,7 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan, recent sqlread.I
 		return nil
 	}
 	watchMergedFiles(o.Spec, can)
+	o.letAsk(can.Asker)
 	if plan.Splits, err = splitter.Splits(ctx, wantedSplits(o.Spec.Setting)); err != nil {
 		if plugins.ReasonOf(err) == plugins.ReasonConfig { // the user needs the setting, and not the step
 			return err

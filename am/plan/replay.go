@@ -11,6 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -144,10 +146,15 @@ func (r *replay) inspectTarget(ctx context.Context) error {
 	if r.hasForgotten, err = r.source.(changelog.Replayer).HasForgotten(ctx); err != nil {
 		return err
 	}
+	isAccepted := r.settings.OnGap == rowsync.SkipGap || r.Spec.AnswerTo(question.ForgottenChanges) != ""
+	if r.hasForgotten && !hasRows && !isAccepted {
+		hint := remedy.Hint("load the rows from the database first, and add %s to the sync; or let the producer send all rows again, and run it once with %s",
+			remedy.TakeOver, remedy.OnGap.To("skip"))
+		return question.ForgottenChanges.About("").Mark(fault.Fatal(plugins.ReasonPosition, hint,
+			"%s has deleted its first records, so the target would get only the rows that have changed since", r.topic.Name))
+	}
 	if r.hasForgotten && !hasRows {
-		r.made.Findings = append(r.made.Findings, plugins.Finding{Severity: plugins.Warn, Key: "sync.by",
-			Hint: "let the producer send all rows again, or load them from the database first",
-			Text: r.topic.Name + " has deleted its first records, so the target gets only the rows that have changed since"})
+		weaker.Report(r.Log, weaker.Gap)
 	}
 	r.table, r.action = decide.Decide(r.table, decide.TargetInspected{HasRows: hasRows, Refusal: refusal})
 	return nil

@@ -180,6 +180,9 @@ func planWriting(ctx context.Context, o Options, source withSource) (_ withMetho
 	}
 	writer := abilities.OfWriter(plugin)
 	defer job.Close("writer", writer, &err)
+	if o.Spec.TakesAnswers(o.Registry) { // no setting replaces the answer to a writer
+		o.letAsk(writer.Asker)
+	}
 	target, err := planTarget(ctx, o, source, writer)
 	if err != nil {
 		return withMethod{}, err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -132,11 +133,21 @@ func (w *writer) constraintFindings() (found []plugins.Finding) {
 	for _, condition := range d.constraints.Checks {
 		if d.IsStaged {
 			warn("%s has CHECK (%.200s); one row that violates it fails the commit of all rows", w.fullName(), condition)
-		} else {
+		} else if !w.IsAnswered(question.UncheckedRows) {
 			warn("%s has CHECK (%.200s), which weft does not test", w.fullName(), condition)
 		}
 	}
 	return found
+}
+
+// refuseUntestedChecks asks before files are written that Hive's INSERT might refuse. Only Hive can evaluate a CHECK.
+func (w *writer) refuseUntestedChecks() error {
+	checks := slices.Sorted(slices.Values(w.planned.constraints.Checks))
+	if len(checks) == 0 || w.planned.IsStaged || !w.MustAsk(question.UncheckedRows) {
+		return nil
+	}
+	return question.UncheckedRows.About("", checks).Mark(w.fatal(plugins.ReasonSchema, "see that the filter of the job has that condition, or drop the constraint",
+		"it has CHECK (%.200s), which weft does not test", strings.Join(checks, ") and CHECK (")))
 }
 
 // withDefaults returns an attempt whose batches also have the columns with a default.

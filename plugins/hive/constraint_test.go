@@ -3,6 +3,7 @@
 package hive
 
 import (
+	"path/filepath"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
@@ -29,6 +30,32 @@ func TestNotNull(t *testing.T) {
 		w.refused(w.try(w.lines("id int", "1", "NULL"), w.side("t", nil)), "dirty")
 		w.want(w.query("SELECT * FROM t"))
 	})
+}
+
+func TestUntestedCheckIsAskedForOnce(t *testing.T) {
+	w := newWorld(t, cluster.Hive3)
+	w.query("CREATE TABLE t (id int CHECK (id > 0)) STORED AS ORC")
+	rows, table := w.lines("id int", "1"), w.side("t", params{"writeMode": "overwrite"})
+	w.refused(w.try(rows, table, "--run-id=asked"), "which weft does not test")
+	w.Run(t, rig.Call{Args: []string{"accept", "asked", "always-load", "--state-dir", w.state}, Env: w.env}).Want(t, 0)
+	w.move(rows, table)
+	w.move(rows, table)
+	w.want(w.query("SELECT * FROM t"), "1")
+}
+
+func TestFilesUnderRangerAreAskedFor(t *testing.T) {
+	w := newWorld(t, cluster.Hive3)
+	w.move(w.lines("id int", "1"), w.side("t", nil))
+	site := rig.File(t, "hive-site.xml", `<configuration><property><name>hive.security.authorization.manager</name>
+		<value>org.apache.ranger.authorization.hive.authorizer.RangerHiveAuthorizerFactory</value></property></configuration>`)
+	w.env = append(w.env, "HIVE_CONF_DIR="+filepath.Dir(site))
+	out := t.TempDir()
+	folder := rig.Side{Name: "hdfs", Parameter: params{"path": "file://" + out}}
+	w.refused(w.try(w.side("t", nil), folder, "--run-id=asked"), "names Ranger")
+	w.want(w.read("t", params{"via": "files"}), "1")
+	w.Run(t, rig.Call{Args: []string{"accept", "asked", "always-load", "--state-dir", w.state}, Env: w.env}).Want(t, 0)
+	w.move(w.side("t", nil), folder)
+	w.want(linesIn(t, out), "1")
 }
 
 func TestTablesThatHiveCannotRead(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -23,6 +24,7 @@ import (
 type reader struct {
 	partReader
 	warehouse
+	question.Answers
 	config *ReaderConfig
 	setup  plugins.Setup
 	// isFullACID says that the metastore has shown a transactional ORC table.

@@ -32,6 +32,9 @@ func (r *reader) Splits(ctx context.Context, want int) (splits []plugins.Split, 
 		}
 		return err
 	})
+	if err == nil && r.exported == nil {
+		err = r.refuseBypassOfRanger()
+	}
 	return splits, err
 }
 

@@ -6,10 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/question"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -65,6 +68,21 @@ func (r *reader) viaFilesOrServer(ctx context.Context, withFiles func() error, w
 	}
 	defer s.Close()
 	return withServer(s, need.why)
+}
+
+// refuseBypassOfRanger asks before the files are read at a site whose policies may hide rows and values. weft cannot see these.
+func (r *reader) refuseBypassOfRanger() error {
+	if r.config.Via == viaFiles || !r.MustAsk(question.BypassedPolicies) {
+		return nil
+	}
+	return r.withMetastore(func(client *metastore.Client) error {
+		if !strings.Contains(strings.ToLower(client.Site()[metastore.Authorizer]), "ranger") {
+			return nil
+		}
+		hint := remedy.JobHint("add %s, which obeys them; or %s if no policy concerns this job", remedy.Reader("via", viaServer), remedy.Reader("via", viaFiles))
+		return question.BypassedPolicies.About("").Mark(r.fatalWith(plugins.ReasonConfig, hint,
+			"%s names Ranger, whose row filters and masks do not apply to the files of the table", metastore.Authorizer))
+	})
 }
 
 // Explain is plugins.SourceInfo.Explain. The first split tells how the rows are read.

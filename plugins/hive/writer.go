@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -22,6 +23,7 @@ import (
 // writer loads a table.
 type writer struct {
 	warehouse
+	question.Answers
 	config *WriterConfig
 	setup  plugins.Setup
 	notes  plugins.Notebook // only in the ApplicationMaster
@@ -184,6 +186,9 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		return nil, nil, err
 	}
 	if _, err := w.newValueCheck(source); err != nil {
+		return nil, nil, err
+	}
+	if err := w.refuseUntestedChecks(); err != nil {
 		return nil, nil, err
 	}
 	all, err := d.withDefaults(plugins.Attempt{Columns: source})

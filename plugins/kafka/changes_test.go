@@ -56,6 +56,20 @@ func (p testTopic) forget() {
 	must(p.t, deleted.Error())
 }
 
+func TestNewTargetOfATopicThatHasForgottenRowsIsAskedFor(t *testing.T) {
+	u, topic, to := newUser(t), newTopic(t, 1), newSQLiteTarget(t)
+	source := topic.keyedSource(1, topic.url())
+	source.Apply([]syncrig.Row{{ID: 1, Value: "lost"}})
+	topic.forget()
+	source.Apply([]syncrig.Row{{ID: 2, Value: "a"}})
+	sync := append([]string{"sync", topic.url(), to.sync[0], "--by=log"}, source.Args[1:]...)
+	u.says(2, "has deleted its first records", append(sync, "--run-id=asked")...)
+	u.does("accept", "asked", "load")
+	u.does(sync...)
+	u.does(sync...)
+	wantSame(t, u.lines(to.read...), []string{`{"id":2,"v":"a"}`})
+}
+
 func TestRowsThatTheTopicHasForgottenStay(t *testing.T) {
 	topic := newTopic(t, 1)
 	source := topic.keyedSource(1, topic.url())

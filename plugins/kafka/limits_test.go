@@ -35,10 +35,18 @@ func TestCreatedTopicGetsOrNamesTheSettingsOfItsSource(t *testing.T) {
 	target.wantSetting("max.message.bytes", "5000000")
 }
 
-func TestRecordsBehindAnOpenTransactionAreNamed(t *testing.T) {
-	topic := newTopic(t, 1).add(0, "a")
-	defer topic.begin("open")(kgo.TryAbort)
-	newUser(t).says(0, "leaves up to 2 records of partition 0", "copy", topic.add(0, "b").url(), "-")
+func TestRecordsBehindAnOpenTransactionAreAskedFor(t *testing.T) {
+	u, topic, short, whole := newUser(t), newTopic(t, 1).add(0, "a"), newTopic(t, 1), newTopic(t, 1)
+	end := topic.begin("open")
+	u.says(1, "up to 2 records", "copy", topic.add(0, "b").url(), short.url(), "--run-id=asked")
+	u.does("accept", "asked", "load")
+	u.does("copy", topic.url(), short.url())
+	short.want("a")
+
+	waiting := u.start("copy", topic.url(), whole.url())
+	end(kgo.TryCommit)
+	waiting.Wait(t).Want(t, 0)
+	whole.want("a", "open", "b")
 }
 
 func TestSingleBrokerWithDefaultSettings(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -215,21 +216,47 @@ func (r *reader) findRange(ctx context.Context) error {
 	return nil
 }
 
-// warnOfOpenTransactions names the records that a run leaves unread. The next run of an incremental job reads them.
-func (r *reader) warnOfOpenTransactions(ctx context.Context) error {
-	if r.Grows() != "" || r.setup.Log == nil {
+// transactionWait limits the wait for the open transactions of a topic. Those of a stream processor last far less.
+const transactionWait = 10 * time.Second
+
+// awaitOpenTransactions returns when all records that the topic has now can be read. Where nobody can be asked, it only
+// names the unread ones. The next run of an incremental job reads them.
+func (r *reader) awaitOpenTransactions(ctx context.Context) error {
+	if r.Grows() != "" || r.IsAnswered(question.OpenTransaction) {
 		return nil
 	}
 	written, err := r.listOffsets(ctx, latest, readUncommitted)
 	if err != nil {
 		return err
 	}
-	committed, err := r.offsetsAt(ctx, latest)
-	for i, end := range committed.next {
-		if end < written.of(i) && end == r.until.of(i) {
-			r.setup.Log.Warn(fmt.Sprintf("the run leaves up to %d records of partition %d of %s unread, because they follow an open transaction", written.of(i)-end, i, r.subject()),
-				"subject", "reader", "hint", "copy again when its producer has ended it; kafka-transactions.sh lists it")
+	const hint = "copy again when its producer has ended it; kafka-transactions.sh lists it"
+	for deadline := time.Now().Add(transactionWait); ; {
+		committed, err := r.offsetsAt(ctx, latest)
+		unread := unreadRecords(committed, written)
+		if unread == 0 || err != nil {
+			return err
+		}
+		text := fmt.Sprintf("up to %d records of %s cannot be read, because they follow an open transaction", unread, r.subject())
+		if !r.MustAsk(question.OpenTransaction) {
+			if r.setup.Log != nil {
+				r.setup.Log.Warn(text, "subject", "reader", "hint", hint)
+			}
+			return nil
+		}
+		if time.Now().After(deadline) {
+			return question.OpenTransaction.About("").Mark(fault.Fatal(plugins.ReasonChanged, hint, "%s", text))
+		}
+		select {
+		case <-time.After(transactionWait / 100):
+		case <-ctx.Done():
+			return ctx.Err()
 		}
 	}
-	return err
+}
+
+func unreadRecords(committed, written offsets) (unread int64) {
+	for i, end := range written.next {
+		unread += max(0, end-committed.of(i))
+	}
+	return unread
 }

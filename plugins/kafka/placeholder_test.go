@@ -267,9 +267,9 @@ func TestUnchangedValuesPassTheTransform(t *testing.T) {
 	u.says(0, "1 dirty", l.sync(append(flags, "--setting=errorLimit.record=1")...)...)
 	wantSame(t, u.lines(to.read...), want)
 
-	u.says(3, "REPLICA IDENTITY FULL", l.sync(newSQLiteTarget(t).sync...)...)
+	u.says(3, "REPLICA IDENTITY FULL", l.sync(append(newSQLiteTarget(t).sync, "--on-gap=skip")...)...)
 	other := newSQLiteTarget(t)
-	u.does(l.sync(other.sync[0], "--drop=body")...)
+	u.does(l.sync(other.sync[0], "--drop=body", "--on-gap=skip")...)
 	wantSame(t, u.lines(other.read...), []string{`{"id":1,"n":1}`, `{"id":2,"n":2}`, `{"id":3,"n":3}`})
 }
 

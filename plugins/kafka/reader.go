@@ -18,6 +18,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/garbage"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
@@ -26,6 +27,7 @@ import (
 // reader fetches one partition at a time. A position is the next offset.
 type reader struct {
 	session
+	question.Answers
 	config      *ReaderConfig
 	setup       plugins.Setup
 	from, until offsets // of the plan
@@ -101,10 +103,10 @@ func (r *reader) Describe(ctx context.Context) (known []plugins.Column, err erro
 
 // Splits implements plugins.Splitter.
 func (r *reader) Splits(ctx context.Context, _ int) (list []plugins.Split, _ error) {
-	if err := r.findRange(ctx); err != nil {
+	if err := r.awaitOpenTransactions(ctx); err != nil {
 		return nil, err
 	}
-	if err := r.warnOfOpenTransactions(ctx); err != nil {
+	if err := r.findRange(ctx); err != nil {
 		return nil, err
 	}
 	if r.config.OrderByTime && len(r.until.next) > 1 {

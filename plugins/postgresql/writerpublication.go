@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -27,6 +28,7 @@ const otherSlotQuery = `SELECT slot_name FROM pg_replication_slots
 
 // warnOfPublication is sqldb.System.WarnOfStaging. It refuses a swap if the publication may have a subscriber, because that would
 // never get the new rows. A sync changes the target itself, so a subscriber that skips unknown tables gets all its changes.
+// Only a person knows whether it does.
 func warnOfPublication(ctx context.Context, c sqldb.Conn, target sqlconn.Table, isSwapped bool) ([]plugins.Finding, error) {
 	if server := flavorBehind(c); server.lacksPublications || server.IsRelative() {
 		return nil, nil
@@ -37,17 +39,20 @@ func warnOfPublication(ctx context.Context, c sqldb.Conn, target sqlconn.Table, 
 		return nil, wrapWriteError("look for publications", err)
 	}
 	reload := remedy.Hint("%s %s in place of %s", remedy.Append, remedy.Writer("preSql", "TRUNCATE "+target.Quoted(quotes)), remedy.Replace.Named("mode").To("staging"))
-	if isSwapped {
-		slot, err := sqlconn.FirstValue(c.Query(ctx, otherSlotQuery))
-		if err != nil {
-			return nil, wrapWriteError("look for replication slots", err)
-		}
-		if slot != "" {
-			return nil, fault.Fatal(plugins.ReasonConfig, remedy.Hint("use %s. To create the table, leave that out too", reload),
-				"publication %q has the target, and the subscriber of the slot %s would miss the rows of a table that is swapped in", names[0], slot)
-		}
+	slot, err := sqlconn.FirstValue(c.Query(ctx, otherSlotQuery))
+	if err != nil {
+		return nil, wrapWriteError("look for replication slots", err)
+	}
+	if slot != "" && isSwapped {
+		return nil, fault.Fatal(plugins.ReasonConfig, remedy.Hint("use %s. To create the table, leave that out too", reload),
+			"publication %q has the target, and the subscriber of the slot %s would miss the rows of a table that is swapped in", names[0], slot)
+	}
+	hint := remedy.Hint("create it anew with FOR TABLE, and add a new table after its first sync. For a table in that list, use weft sync, or %s", reload)
+	if slot != "" {
+		err = question.PublishedStaging.About("", names[0]).Mark(fault.Fatal(plugins.ReasonConfig, hint,
+			"publication %q of the target also gets the staging tables of weft, and the subscriber of the slot %s may stop at their rows", names[0], slot))
 	}
 	return []plugins.Finding{plugins.Finding{Severity: plugins.Warn, Key: "table",
 		Text: fmt.Sprintf("publication %q of the target also gets the staging tables of weft: a subscriber stops at their rows, or misses them", names[0])}.
-		WithAdvice(remedy.Hint("create it anew with FOR TABLE, and add a new table after its first sync. For a table in that list, use weft sync, or %s", reload))}, nil
+		WithAdvice(hint)}, err
 }

@@ -29,7 +29,12 @@ func TestSummaryNamesSettingsThatAllowALoss(t *testing.T) {
 	u.Says(0, `"merged_keys"`, "copy", source.URL(), target.URL(), "--table=t", "--upsert", "--setting=mergeDuplicateKeys=true", "-o", "json")
 	u.Says(0, `"at_least_once"`, "copy", source.URL(), target.URL(), "--table=keyless", "--append", "--writer=exactlyOnce=false", "-o", "json")
 	source.Exec("CREATE FUNCTION own() RETURNS int LANGUAGE sql AS 'SELECT 1'")
-	u.Says(0, `"unsearched_keys"`, "copy", source.URL(), target.URL()+"/t", "--query=SELECT own() AS id", "--upsert", "-o", "json")
+	unsearched := []string{"copy", source.URL(), target.URL() + "/t", "--query=SELECT own() AS id", "--upsert"}
+	u.Says(2, "weft cannot search it first", append(unsearched, "--run-id=asked")...)
+	u.Says(0, "accepted", "accept", "asked", "always-load")
+	for range 2 {
+		u.Says(0, `"unsearched_keys"`, append(unsearched, "-o", "json")...)
+	}
 	source.SyncSays(target, 0, `"take_over"`, "--table=t", "--take-over", "-o", "json")
 }
 

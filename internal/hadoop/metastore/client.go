@@ -88,10 +88,11 @@ const (
 	ORCCaseSensitive = "orc.schema.evolution.case.sensitive"
 	ORCProleptic     = "orc.proleptic.gregorian.default"
 	ShortBooleans    = "hive.lazysimple.extended_boolean_literal"
+	Authorizer       = "hive.security.authorization.manager"
 )
 
 // SiteKeys lists these settings.
-var SiteKeys = []string{ORCByPosition, ORCCaseSensitive, ORCProleptic, ShortBooleans}
+var SiteKeys = []string{ORCByPosition, ORCCaseSensitive, ORCProleptic, ShortBooleans, Authorizer}
 
 // Site is Options.Site.
 func (c *Client) Site() map[string]string { return c.o.Site }

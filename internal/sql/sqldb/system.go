@@ -31,6 +31,7 @@ type System struct {
 	FindTable func(ctx context.Context, c Conn, t sqlconn.Table) (mayExist bool, _ error)
 	// WarnOfStaging, if not nil, says what harm a staging table beside a target does. The target may be missing. isSwapped says
 	// that the staging table takes the place of the target. The result is an error if other systems would then lose rows.
+	// An error with a question comes with the warning that takes its place where nobody can be asked.
 	WarnOfStaging func(ctx context.Context, c Conn, target sqlconn.Table, isSwapped bool) ([]plugins.Finding, error)
 	// RowCount returns the number of rows of a table from the catalog. Only a database whose
 	// TableIdentity survives a TRUNCATE sets it.

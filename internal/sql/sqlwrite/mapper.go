@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlmigrate"
 	"github.com/weft-hadoop/weft/internal/support/omission"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/sessionzone"
 	"github.com/weft-hadoop/weft/internal/support/unnamed"
@@ -36,6 +37,7 @@ type Mapper struct {
 	*sqldb.Job
 	DB       *sqldb.Database
 	Migrator *sqlmigrate.Migrator
+	question.Answers
 
 	sync                SyncSteps // nil unless UseSyncSteps has set it
 	upsertKey, caseless []int     // the results of UpsertKey

@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -26,7 +27,7 @@ func (w *Writer) CommitStatus(ctx context.Context) (commitstatus.Status, error) 
 	return commitstatus.Status{IsStaged: isStaged, IsPublished: !isStaged}, w.System.WrapError("look for staging table "+staging.String(), err)
 }
 
-// checkStagingTable returns the warnings of System.WarnOfStaging.
+// checkStagingTable returns the warnings or the open question of System.WarnOfStaging.
 func (w *Writer) checkStagingTable(ctx context.Context) ([]plugins.Finding, error) {
 	if !w.Config.ReplacesTable() || w.System.WarnOfStaging == nil {
 		return nil, nil
@@ -35,7 +36,14 @@ func (w *Writer) checkStagingTable(ctx context.Context) ([]plugins.Finding, erro
 	if err != nil {
 		return nil, err
 	}
-	return w.System.WarnOfStaging(ctx, s, w.Target, !w.Config.Syncs())
+	found, err := w.System.WarnOfStaging(ctx, s, w.Target, !w.Config.Syncs())
+	switch q := question.Of(err); {
+	case q == nil, w.MustAsk(q.Kind):
+		return found, err
+	case w.IsAnswered(q.Kind):
+		return nil, nil
+	}
+	return found, nil
 }
 
 func (w *Writer) createStaging(ctx context.Context, s sqldb.Session) error {

@@ -14,7 +14,7 @@ const (
 var storeKinds = map[Kind]guard{
 	OpenTransaction: {NextLoad, []answer{
 		{name: Load, effect: says("the next run reads each partition up to its first open transaction, and the target lacks the later records")},
-		{name: AlwaysLoad, lasts: true, effect: says("all later runs end at the first open transaction, and do not wait for it")},
+		{name: AlwaysLoad, lasts: true, effect: says("all later runs read each partition up to a transaction that stays open, and the target lacks the later records")},
 	}},
 	ForgottenChanges: {NextLoad, []answer{
 		{name: Load, effect: says("the next run begins with the records that the topic still has, and the target lacks each row that has not changed since")},

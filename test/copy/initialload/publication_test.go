@@ -19,3 +19,15 @@ func TestSwapIsRefusedIfASubscriberWouldMissIt(t *testing.T) {
 	dbrig.Says(t, load("2\n", "--append", `--writer=preSql=TRUNCATE "t"`), 0)
 	target.Expect("SELECT id FROM t", "2")
 }
+
+func TestSyncBesideASubscriberIsAskedForOnce(t *testing.T) {
+	target := dbrig.NewLoggedPostgres(t).Exec("CREATE PUBLICATION onward FOR ALL TABLES", "CREATE TABLE t (id int PRIMARY KEY)",
+		"SELECT pg_create_logical_replication_slot('of_' || current_database(), 'pgoutput')")
+	u, sync := dbrig.NewUser(t, nil), []string{"sync", rig.File(t, "rows.csv", "id\n1\n"), target.URL() + "/t", "--key=id"}
+	u.Says(2, "may stop at their rows", append(sync, "--run-id=asked")...)
+	target.Expect("SELECT count(*) FROM pg_tables WHERE schemaname = 'public'", "1")
+	u.Says(0, "accepted", "accept", "asked", "always-load")
+	u.Says(0, "SUCCEEDED", sync...)
+	u.Says(0, "SUCCEEDED", sync...)
+	target.Expect("SELECT id FROM t", "1")
+}
