@@ -80,7 +80,7 @@ func TestSnapshotsInDatedFiles(t *testing.T) {
 
 		n.change("DELETE FROM t WHERE id > 10")
 		for _, refused := range []int{4, 5} {
-			sync(refused).want(t, 2, "E3030", "would get only 10 rows", "has 1800")
+			sync(refused).want(t, 1, "E3030", "would get only 10 rows", "has 1800")
 			n.wantRows(day(refused), 0)
 		}
 		sync(5, "--allow-mass-delete").want(t, 0)
@@ -163,7 +163,7 @@ func TestKeepDaysRemovesTheOldestSnapshots(t *testing.T) {
 
 		// A refused day removes nothing, and a back-fill no later day.
 		n.change("DELETE FROM t WHERE id > 10")
-		sync(21, "--keep-days=1").want(t, 2, "E3030")
+		sync(21, "--keep-days=1").want(t, 1, "E3030")
 		sync(3, "--keep-days=3", "--allow-mass-delete").want(t, 0, "older than the days that the job keeps")
 		n.wantRows(day(3), 0)
 		sync(3, "--keep-days=1", "--allow-mass-delete", "--replace-old-day").want(t, 0)

@@ -158,7 +158,7 @@ func TestBrokenPipeKeepsEachLargePartition(t *testing.T) {
 	many := strings.Repeat("5,many\n", 1000)
 	for table, flags := range map[string][]string{"plain": {"--format=text"}, "fixed": {"--partition=p=a"}, "acid": nil} {
 		replace(many, table, flags...).Want(t, 0)
-		replace("2,b\n", table, flags...).Want(t, 2, "has only 1 row", "at least 1000")
+		replace("2,b\n", table, flags...).Want(t, 2, "by only 1 row", "the 1000 rows")
 		replace("2,b\n", table, append(flags, "--allow-mass-delete")...).Want(t, 0)
 	}
 	replace(many, "fixed", "--partition=p=a").Want(t, 0)
@@ -166,8 +166,8 @@ func TestBrokenPipeKeepsEachLargePartition(t *testing.T) {
 
 	replace(many+strings.Repeat("6,\n", 1000)+"7,few\n", "routed", "--partition=name").Want(t, 0)
 	replace("8,few\n9,new\n", "routed").Want(t, 0)
-	replace(strings.Repeat("8,few\n", 3000)+"1,many\n", "routed").Want(t, 2, "has only 1 row for partition name=many")
-	replace("1,\n", "routed").Want(t, 2, "has only 1 row for partition name="+metastore.DefaultPartition)
+	replace(strings.Repeat("8,few\n", 3000)+"1,many\n", "routed").Want(t, 2, "the 1000 rows of partition name=many", "by only 1 row")
+	replace("1,\n", "routed").Want(t, 2, "the 1000 rows of partition name="+metastore.DefaultPartition)
 	if rows := w.read("routed", nil); len(rows) != 2002 {
 		t.Errorf("the table has %d rows, want 2002", len(rows))
 	}

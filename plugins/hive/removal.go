@@ -24,7 +24,7 @@ func (w *writer) Removal() plugins.Removal {
 	return plugins.Removal{Extent: plugins.RemovesAll, Key: "writeMode"}
 }
 
-// CountRemoved is plugins.TargetInfo.CountRemoved. With dynamic keys the rows decide what is removed.
+// CountRemoved is plugins.TargetInfo.CountRemoved. It counts rows. With dynamic keys the rows decide what is removed.
 func (w *writer) CountRemoved(ctx context.Context, most int64) (int64, error) {
 	if w.Removal().Extent == "" {
 		return 0, nil
@@ -48,7 +48,14 @@ func (w *writer) CountRemoved(ctx context.Context, most int64) (int64, error) {
 	}
 	folder := w.folder.Settings
 	folder.Location = change.Location
-	return filetarget.New(folder).CountRemoved(ctx, most)
+	if files, err := filetarget.New(folder).CountRemoved(ctx, most); files == 0 || err != nil {
+		return 0, err
+	}
+	rows, err := w.countPartition(ctx, w.planned.Static[:w.planned.staticKeys()], most)
+	if err != nil && plugins.ClassOf(err) != plugins.Transient { // the run may replace files that it cannot read
+		return -1, nil
+	}
+	return rows, err
 }
 
 // countLoaded is count for the partitions that the job may load.

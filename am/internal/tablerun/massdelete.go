@@ -195,7 +195,7 @@ func (r *Run) hasOtherFilter() bool {
 func (r *Run) wholeTarget() oldrows.Part {
 	info := plugins.TargetInfoOf(r.committer)
 	whole := oldrows.Part{Name: cmp.Or(info.Sync.Name, info.Target.Name, "the target"), Expected: -1, Count: r.countOldRows}
-	if info.Folder == nil { // the name of a folder has its part
+	if len(info.Part) > 0 && info.Folder == nil { // the name of a folder has its part
 		whole.Name = info.Part.Of(cmp.Or(info.Target.Name, whole.Name))
 	}
 	if r.load != nil && r.load.last != nil && info.Removal.Extent != plugins.RemovesSome {

@@ -100,7 +100,10 @@ func TestWeekOfABusySource(t *testing.T) {
 
 	stop()
 	w.change(t, "TRUNCATE accounts")
-	start(4, runID(4)+"-again").Wait(t).Want(t, 1, "would replace the 100000 rows", "by none")
+	start(4, runID(4)+"-again").Wait(t).Want(t, 1, "would replace the 100000 rows of partition dt="+date(4), "by none")
+	w.change(t, "INSERT INTO accounts VALUES (1, 0, 'the load of the source has begun')")
+	start(4, runID(4)+"-again").Wait(t).Want(t, 1, "would replace the 100000 rows", "by only 1 row")
+	w.change(t, "TRUNCATE accounts")
 	wantDays(4)
 	w.change(t, fill)
 	w.transfer(t)
