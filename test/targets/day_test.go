@@ -162,7 +162,7 @@ func playOtherSource(p *play) {
 	p.load(p.home, p.command(1))
 	p.expectDay(dayOf(2), p.source.rows())
 	p.load(p.home, p.command(2, "--take-over"))
-	p.load(p.home, p.command(1, "--run-id="+p.job+"-again"))
+	p.load(p.home, p.command(1, "--run-id="+p.job+"-again", "--allow-older")) // it is the old snapshot of the new source now
 }
 
 // playDaysInOtherModes loads a new day by a plain copy, by an append, and as the new rows of an increment.
