@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -66,11 +67,18 @@ func TestWeekOfABusySource(t *testing.T) {
 	}
 	wantDays := func(last int) {
 		t.Helper()
-		rows, err := w.hive.Query(t.Context(), "SELECT dt, COUNT(*), SUM(balance) FROM "+w.schema+".accounts GROUP BY dt")
+		rows, err := w.hive.Query(t.Context(), "SELECT dt, balance FROM "+w.schema+".accounts") // a sum would need MapReduce
 		must(t, err)
-		var got, want []string
+		counts, sums := map[string]int{}, map[string]int{}
 		for _, row := range rows {
-			got = append(got, strings.Join(row, " "))
+			balance, err := strconv.Atoi(row[1])
+			must(t, err)
+			counts[row[0]]++
+			sums[row[0]] += balance
+		}
+		var got, want []string
+		for day, count := range counts {
+			got = append(got, fmt.Sprint(day, " ", count, " ", sums[day]))
 		}
 		for day := 1; day <= last; day++ {
 			want = append(want, fmt.Sprint(date(day), " ", bankAccounts, " ", bankAccounts*firstBalance))
