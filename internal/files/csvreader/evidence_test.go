@@ -116,3 +116,46 @@ func TestOnlyAFirstUploadLacksRows(t *testing.T) {
 		}
 	}
 }
+
+// largeReport returns rows beyond a sample of 100.
+func largeReport(row func(i int) string) string {
+	var text strings.Builder
+	for i := range 20_000 {
+		text.WriteString(row(i) + "\n")
+	}
+	return text.String()
+}
+
+func TestTotalBeyondTheSampleIsAskedFor(t *testing.T) {
+	shops := "shop,n\n" + largeReport(func(i int) string { return fmt.Sprintf("shop %d,%d", i, i%10) })
+	ids := "id,note,n\n" + largeReport(func(i int) string { return fmt.Sprintf("%d,\"a\nb\",%d", i, 200*(i%2)-100+i/19_999*150) })
+	wide := []byte{0xff, 0xfe}
+	for _, c := range []byte(shops + "All shops,90000\n") {
+		wide = append(wide, c, 0)
+	}
+	for name, c := range map[string]struct {
+		text    string
+		isAsked bool
+	}{
+		"a word for a total":     {shops + "Total,90000\n", true},
+		"another label":          {shops + "All shops,90000\n", true},
+		"UTF-16":                 {string(wide), true},
+		"a small sum, a word":    {ids + "All,,150\n", true},
+		"a small sum, no label":  {ids + ",,150\n", true},
+		"a large row but no sum": {shops + "large shop,90001\n", false},
+		"no total":               {shops, false},
+	} {
+		dir := write(t, map[string]string{"f.csv": c.text})
+		const settings = `{"path":["DIR"],"infer":true,"inferRows":100}`
+		r := readerOf(t, dir, settings)
+		_, err := r.Describe(t.Context())
+		if isAsked := question.Of(err) != nil || len(r.Evidence()) > 0; isAsked != c.isAsked || err != nil && !isAsked {
+			t.Errorf("%s: %v, with the evidence %v", name, err, r.Evidence())
+		}
+		r = readerOf(t, dir, settings)
+		r.UseAnswers(func(question.Kind) string { return question.Skip })
+		if _, err := r.Describe(t.Context()); err != nil || (len(r.config.found.TotalFiles) == 1) != c.isAsked {
+			t.Errorf("%s: the answer skip gives %+v, %v", name, r.config.found, err)
+		}
+	}
+}

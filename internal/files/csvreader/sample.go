@@ -45,6 +45,8 @@ type sampler struct {
 	hasEarlierFiles bool
 	// shapedBy is the path of the file that has given the delimiter and the header.
 	shapedBy string
+	// largeFile is the path of the last file that was read beyond its sample, to add up its rows.
+	largeFile string
 	// hasSeparatorLine says that a line such as sep=; gives the delimiter.
 	hasSeparatorLine bool
 	// spacedDelimiter is what the next files must know in place of the delimiter, or empty. keepsSpaces is that of memory.

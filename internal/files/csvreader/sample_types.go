@@ -185,7 +185,8 @@ func (t *typeSample) addTo(buffer *infer.Buffer, l *layout, fields [][]byte) {
 }
 
 func (t *typeSample) readText(ctx context.Context, source filesource.File) error {
-	return t.withText(ctx, t.config, source, func(text *textfile.Text) (bool, error) {
+	mayHaveTotal := false // beyond the sample
+	err := t.withText(ctx, t.config, source, func(text *textfile.Text) (bool, error) {
 		f, err := t.layout(t.config, nil).start(text, source.Path())
 		if err != nil || f.isEmpty || f.width == 0 && t.config.everything() {
 			return true, err
@@ -248,12 +249,19 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 			}
 			hasOtherWidth = l.width > 0 && len(row.Fields) != l.width
 			if !t.take(len(row.Raw)) {
-				return false, nil
+				if text.RefusesTotal && text.FooterLines == 0 {
+					mayHaveTotal, err = mayEndWithTotal(t.config, f, source.Size)
+				}
+				return false, err
 			}
 			err = ctx.Err()
 		}
 		return false, err
 	})
+	if err != nil || !mayHaveTotal {
+		return err
+	}
+	return t.checkLargeFile(ctx, source)
 }
 
 // isEmpty reports whether all fields of a row are blank.

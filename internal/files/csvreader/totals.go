@@ -57,7 +57,7 @@ func (r *Reader) inferBesideTotals(ctx context.Context) (*sampler, error) {
 	}
 	answer := r.AnswerTo(question.TotalRow)
 	if answer == question.Skip {
-		paths, err := r.findTotals(ctx, true)
+		paths, err := r.findTotals(ctx, true, "")
 		if err != nil {
 			return nil, err
 		}
@@ -70,7 +70,7 @@ func (r *Reader) inferBesideTotals(ctx context.Context) (*sampler, error) {
 	case answer != "":
 		return inferWith(inferred{KeepsLastRows: true})
 	}
-	paths, err := r.findTotals(ctx, false)
+	paths, err := r.findTotals(ctx, false, s.largeFile)
 	if retry.MayPass(err) {
 		return nil, err
 	}
@@ -81,8 +81,9 @@ func (r *Reader) inferBesideTotals(ctx context.Context) (*sampler, error) {
 	return nil, question.TotalRow.About("", "labelled").Counting(int64(len(paths)), 0).Mark(refusal)
 }
 
-// findTotals returns the sorted paths of the files that end with a total. Without readsAll it only looks at the sample.
-func (r *Reader) findTotals(ctx context.Context, readsAll bool) (paths []string, _ error) {
+// findTotals returns the sorted paths of the files that end with a total. Without readsAll it only looks at the sample,
+// and at all rows of largeFile.
+func (r *Reader) findTotals(ctx context.Context, readsAll bool, largeFile string) (paths []string, _ error) {
 	s := &sampler{Reader: r, found: &inferred{KeepsLastRows: true}, skipsTypes: true}
 	if err := s.infer(ctx); err != nil {
 		return nil, err
@@ -91,12 +92,16 @@ func (r *Reader) findTotals(ctx context.Context, readsAll bool) (paths []string,
 	if err != nil {
 		return nil, err
 	}
-	files, limitBytes := slices.Values(s.sample), int64(sampleBytes)
+	files := slices.Values(s.sample)
 	if readsAll {
-		files, limitBytes = s.listed.All(), math.MaxInt64
+		files = s.listed.All()
 	}
 	labels, withSum := map[string]bool{}, map[string][]string{} // the labels of the totals, and those of each file
 	for f := range files {
+		limitBytes := int64(sampleBytes)
+		if readsAll || f.Path() == largeFile {
+			limitBytes = math.MaxInt64
+		}
 		footers, err := r.footersOf(ctx, c, f, limitBytes)
 		if err != nil {
 			return nil, err

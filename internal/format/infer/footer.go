@@ -35,6 +35,8 @@ type Footer struct {
 type sum struct {
 	total float64
 	count int
+	// largest is the largest absolute value.
+	largest float64
 }
 
 // Add adds a row that is not empty.
@@ -67,7 +69,7 @@ func (e *Footer) Add(fields [][]byte) {
 					e.isSmallSum = e.isSmallSum && math.Abs(x) < 100 && x == math.Trunc(x)
 				}
 				isNumber = true
-				s.total, s.count = s.total+x, s.count+1
+				s.total, s.count, s.largest = s.total+x, s.count+1, max(s.largest, math.Abs(x))
 			}
 		}
 		e.hasNumber, e.hasOtherNumber = e.hasNumber || isNumber, e.hasOtherNumber || isNumber && !isSum
