@@ -42,6 +42,10 @@ type Attempt struct {
 	// Target are the columns to write, one for each of Columns, as
 	// Mapper.Map fixed them in the plan.
 	Target []Column `json:"target"`
+	// Sequence is that of the first unit after Writer.Open. IsReopened says that this attempt has opened a writer before,
+	// which may have written rows of that unit.
+	Sequence   int  `json:"-"`
+	IsReopened bool `json:"-"`
 }
 
 // Counters count the rows and bytes of a unit, a split or a run. Conservation

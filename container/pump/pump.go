@@ -36,6 +36,7 @@ type pump struct {
 	snapshot      string    // token of the snapshot that the task is read in; empty for none
 	loop          *readLoop // of the present cycle
 	writer        *abilities.Writer
+	hasOpened     bool             // a writer, in any cycle
 	from          plugins.Position // after the newest sealed unit
 	sequence      int              // of the unit being moved
 	unit          unit
@@ -186,10 +187,13 @@ func (p *pump) open(ctx context.Context) (last bool, err error) {
 	p.watchdog.writer.setCloser(p.writer.Close)
 	p.watchdog.enter(&p.watchdog.writer, opening)
 	var held *plugins.Manifest
-	err = guard(func() (err error) { held, err = p.writer.Open(ctx, p.o.Task.Attempt); return err })
+	attempt := p.o.Task.Attempt
+	attempt.Sequence, attempt.IsReopened = p.sequence, p.hasOpened
+	err = guard(func() (err error) { held, err = p.writer.Open(ctx, attempt); return err })
 	if err != nil {
 		return false, fmt.Errorf("open writer for %s: %w", p.o.Task.Split, err)
 	}
+	p.hasOpened = true
 	p.watchdog.progress(&p.watchdog.writer)
 	if held != nil && held.Sequence > p.sequence {
 		return false, bugf("open writer for %s: the target holds unit %d, the journal awaits %d",

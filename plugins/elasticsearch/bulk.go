@@ -18,6 +18,8 @@ type bulk struct {
 	config  *WriterConfig
 	path    string
 	refused []plugins.RowError
+	// isNumbered says that each document has an id of its own; see ownids.go.
+	isNumbered bool
 	// window is the most documents in one request. It is halved when the server is
 	// overloaded, and grows slowly after each success.
 	window int
@@ -27,7 +29,10 @@ type bulk struct {
 }
 
 // item is a row and its place in bulk.lines.
-type item struct{ row, start, end int }
+type item struct {
+	row, start, end int
+	wasSent         bool
+}
 
 func (w *writer) bulkPath(x *index) string {
 	query := url.Values{}
@@ -43,7 +48,7 @@ func (w *writer) bulkPath(x *index) string {
 
 // add copies the lines of a row.
 func (b *bulk) add(row int, lines []byte) {
-	b.items = append(b.items, item{row, len(b.lines), len(b.lines) + len(lines)})
+	b.items = append(b.items, item{row: row, start: len(b.lines), end: len(b.lines) + len(lines)})
 	b.lines = append(b.lines, lines...)
 }
 
@@ -59,6 +64,9 @@ func (b *bulk) flush(ctx context.Context) error {
 		}
 		pending = pending[n-len(again):]
 		copy(pending, again) // they stay before later rows, which may have the same id
+		for i := range again {
+			pending[i].wasSent = true
+		}
 		if err == nil {
 			b.window = min(b.config.BatchSize, b.window+b.window/8+1)
 			continue
@@ -122,7 +130,8 @@ func (b *bulk) send(ctx context.Context, items []item) (again []item, err error)
 		noIndex := refusal.kind == "index_not_found_exception" && b.config.name.dated() && !b.config.creates()
 		switch {
 		case noIndex && b.config.WriteMode == modeDelete:
-		case refusal.status == http.StatusConflict && b.config.WriteMode == modeCreate:
+		case refusal.status == http.StatusConflict && b.isNumbered && items[i].wasSent: // only the answer was lost
+		case refusal.status == http.StatusConflict && (b.isNumbered || b.config.WriteMode == modeCreate):
 			conflicts = append(conflicts, conflict{items[i], cause.Get("index").Str, row.Cause})
 		case dirty, noIndex, refusal.status == http.StatusConflict && b.config.WriteMode == modeIndex:
 			b.refused = append(b.refused, row)

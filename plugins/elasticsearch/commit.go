@@ -13,12 +13,13 @@ import (
 
 // The operations of a commit.
 const (
-	opRestore = "restore"
-	opRefresh = "refresh"
-	opAlias   = "alias"
-	opPrune   = "prune"
-	opSwitch  = "switch"
-	opRetire  = "retire"
+	opLeftovers = "leftovers"
+	opRestore   = "restore"
+	opRefresh   = "refresh"
+	opAlias     = "alias"
+	opPrune     = "prune"
+	opSwitch    = "switch"
+	opRetire    = "retire"
 )
 
 // Fence implements plugins.Committer. An index cannot keep an earlier generation out.
@@ -50,7 +51,10 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 		return nil, err
 	}
 	name := w.config.name.wildcard()
-	var ops []plugins.Op
+	ops, err := w.planLeftovers(units)
+	if err != nil {
+		return nil, err
+	}
 	if w.config.FastLoad {
 		ops = append(ops, plugins.Op{Do: opRestore, Label: "restore refresh interval and replicas of index " + name})
 	}
@@ -74,6 +78,8 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 // Apply implements plugins.Committer.
 func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 	switch op.Do {
+	case opLeftovers:
+		return w.deleteLeftovers(ctx, op)
 	case opRestore:
 		return w.RestoreSettings(ctx)
 	case opRefresh:

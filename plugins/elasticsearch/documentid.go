@@ -15,7 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// A job that names no id gives each document the primary key of its row. Only an append leaves the ids to the server, because
+// A job that names no id gives each document the primary key of its row. Only an append generates the ids, because
 // the index may have other rows with the same keys.
 
 var _ plugins.SourceKeyUser = (*writer)(nil)
@@ -52,7 +52,7 @@ func (w *writer) useSourceKey() {
 	w.config = &config
 }
 
-// generatedID matches the ids that the server chooses.
+// generatedID matches the ids that the server chooses, and those of ownids.go.
 var generatedID = lazyregexp.New(`^[\w-]{20}$`)
 
 // refuseGeneratedIDs refuses a sync or an upsert whose rows would not meet their documents, so that the index would keep both.
@@ -81,7 +81,7 @@ func (w *writer) refuseGeneratedIDs(ctx context.Context, l *layout, x *index) er
 		}
 		hint = remedy.Hint("%s. Or sync once with %s, which deletes the old documents at its end", hint, remedy.AllowMassDelete)
 	}
-	return fault.Fatal(plugins.ReasonSchema, hint, "the documents of index %s have ids that the server has generated, so each row would be there twice", x.name)
+	return fault.Fatal(plugins.ReasonSchema, hint, "the documents of index %s have generated ids, so each row would be there twice", x.name)
 }
 
 // isMostlyGenerated reports whether the guard against mass deletes would probably keep the documents with generated ids.

@@ -33,6 +33,9 @@ type encoder struct {
 	// indices are the names with a date that rows have had; true once the index exists.
 	indices map[string]bool
 
+	// numbering is nil unless weft gives the documents their ids.
+	numbering *numbering
+
 	// idHash is equal for rows with the same id. appendRow sets it.
 	idHash uint32
 
@@ -62,6 +65,9 @@ func newEncoder(w *writer, a plugins.Attempt, x *index) (*encoder, error) {
 		return nil, err
 	}
 	e := &encoder{layout: l, config: w.config, zone: w.setup.Zone, refused: &w.refused, indices: map[string]bool{}, action: `{"` + w.config.action() + `":{`}
+	if e.numbering = w.numbering; e.numbering != nil {
+		e.action = `{"create":{` // a late request must not replace a document
+	}
 	if e.updates() {
 		e.action = `{"update":{"` + w.client.version.retryKey() + `":3,`
 	}
@@ -137,11 +143,17 @@ func (e *encoder) appendRow(dst []byte, b *plugins.Batch, row int) []byte {
 	if e.refused.Has(row) {
 		return dst[:start]
 	}
+	if e.numbering != nil {
+		e.numbering.next++
+	}
 	return dst
 }
 
 func (e *encoder) appendAction(dst []byte) []byte {
 	dst = append(dst, e.action...)
+	if n := e.numbering; n != nil {
+		dst = append(n.append(append(dst, `"_id":"`...), n.next), `",`...)
+	}
 	if len(e.id) > 0 {
 		switch column, null := e.joinKey(e.id, e.config.IDDelimiter); {
 		case null:

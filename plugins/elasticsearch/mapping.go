@@ -24,6 +24,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	w.changes = plugins.SchemaChanges{}
 	x, err := w.expectedIndex(ctx)
 	if err == nil {
+		w.numbersDocuments = w.mayNumber(x)
 		w.switchesAlias = w.config.Replace && x.name != w.jobIndex
 		if w.switchesAlias {
 			x = w.withoutChosenFields(l, x)

@@ -21,7 +21,7 @@ func (w *writer) whyNotReadable(ctx context.Context) (string, error) {
 		return "", err
 	case !w.config.replaces():
 		return "the index is written with " + w.config.WriteMode, nil
-	case w.config.Pipeline+w.config.URLParams["pipeline"]+x.settings.Get("default_pipeline").Str+x.settings.Get("final_pipeline").Str != "":
+	case w.hasPipeline(x):
 		return "a pipeline changes the documents", nil
 	case x.changesSource():
 		return "the index does not keep documents as they were sent", nil

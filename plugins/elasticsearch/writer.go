@@ -35,12 +35,15 @@ type writer struct {
 	// lists names the fields that get arrays as lists.
 	lists   []string
 	changes plugins.SchemaChanges
+	// numbersDocuments says that weft gives the documents their ids; see ownids.go.
+	numbersDocuments bool
 
 	attempt   plugins.Attempt
 	index     *index   // as Open found it
 	unwritten []string // the other indices behind the alias of an upsert or a delete
 	converter *plugins.BatchConverter
 	encoder   *encoder
+	numbering *numbering // nil unless the attempt numbers its documents
 	sender    sender
 	refused   plugins.Refusals
 	spare     []plugins.Vector // take the settled JSON columns
@@ -84,9 +87,12 @@ func (w *writer) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manife
 	if w.config.dialect != plugins.DialectNative {
 		w.converter.BlankIsNull()
 	}
-	path := w.bulkPath(w.index)
-	w.sender = sender{first: bulk{client: w.client, config: w.config, path: path, window: w.config.BatchSize},
-		second: bulk{client: w.secondClient, config: w.config, path: path}}
+	if err := w.beginNumbering(ctx); err != nil {
+		return nil, err
+	}
+	path, isNumbered := w.bulkPath(w.index), w.numbering != nil
+	w.sender = sender{first: bulk{client: w.client, config: w.config, path: path, isNumbered: isNumbered, window: w.config.BatchSize},
+		second: bulk{client: w.secondClient, config: w.config, path: path, isNumbered: isNumbered}}
 	w.encoder, err = newEncoder(w, a, w.index)
 	return nil, err
 }
@@ -156,6 +162,9 @@ func (w *writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 	if w.index.name == w.config.Index && !w.config.syncs() { // an alias or data stream may change its index
 		m.Store = w.index.uuid()
 	}
+	if w.numbering != nil {
+		*w.numbering = w.numberingOf(u.Sequence + 1)
+	}
 	return m, ctx.Err()
 }
 
@@ -176,10 +185,12 @@ func (w *writer) hasIDs() bool {
 // Guarantee is plugins.TargetInfo.Guarantee.
 func (w *writer) Guarantee() (plugins.Guarantee, string) {
 	switch {
-	case !w.hasIDs() && !w.config.syncs():
+	case !w.hasIDs() && !w.config.syncs() && !w.numbersDocuments:
 		return plugins.AtLeastOnce, "the server chooses the document ids, so rows that are sent again after a fault are there twice; idColumn prevents this"
 	case w.config.DataStream:
 		return plugins.AtLeastOnce, "rows that are sent again after a fault are there twice if the data stream rolls over in between"
+	case w.numbersDocuments:
+		return plugins.AtLeastOnce, "the documents of an interrupted attempt are there twice until the commit deletes them; idColumn prevents this"
 	}
 	return plugins.EffectivelyOnce, "document ids come from the rows, so a row that is sent again meets its own document"
 }
