@@ -85,6 +85,9 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 	if err := w.chooseWay(ctx, cmp.Or(t, &table{engine: "MergeTree"})); err != nil {
 		return nil, nil, err
 	}
+	if err := w.refuseUnprotectedStaging(ctx); err != nil {
+		return nil, nil, err
+	}
 	var wanted []column
 	if t == nil {
 		if found, err = w.chooseTypes(ctx, source, nil); err != nil {

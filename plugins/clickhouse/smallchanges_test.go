@@ -31,7 +31,7 @@ func (s loggedSource) wantInEachMonth(d database) {
 }
 
 // Three further requests guard the sync. One checks that no proxy replaces the ids of queries. The client and the master
-// each look for the stopped commit of an append.
+// each look for the stopped commit of an append. One more looks for row policies, which few users may read.
 func TestOneChangedRowCostsTenRequests(t *testing.T) {
 	s := newLoggedSource(t, "CREATE TABLE t (id int PRIMARY KEY, v int)", "INSERT INTO t VALUES (1, 0), (2, 0)")
 	d := newDatabase(t, current)
@@ -48,13 +48,18 @@ func TestOneChangedRowCostsTenRequests(t *testing.T) {
 	s.exec("UPDATE t SET v = 1 WHERE id = 1")
 	sync().Want(t, 0, "0 inserted, 1 updated, 0 deleted")
 	s.wantIn(d, "id, v")
-	var guards, others []string
+	var guards, policies, others []string
 	for len(statements) > 0 {
 		if statement := <-statements; statement == "SELECT 1" || strings.Contains(statement, "LIKE 'weft_stage_%commits_") {
 			guards = append(guards, statement)
+		} else if strings.Contains(statement, "system.row_policies") {
+			policies = append(policies, statement)
 		} else {
 			others = append(others, statement)
 		}
+	}
+	if len(policies) > 1 {
+		t.Errorf("the sync has looked for row policies %d times", len(policies))
 	}
 	if len(guards) > 3 || len(others) > 10 {
 		t.Errorf("the sync has sent %d guards and %d other requests:\n%.150q\n%.150q", len(guards), len(others), guards, others)

@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
@@ -26,6 +27,7 @@ import (
 // writer encodes rows and inserts them. The Store of a staged unit is its table, or its file.
 type writer struct {
 	client
+	question.Answers
 	config    *WriterConfig
 	setup     plugins.Setup
 	design    design

@@ -30,7 +30,7 @@ var system = &sqldriver.System{
 	Writes: sqldb.System{
 		Dialect: sqldb.Dialect{Quotes: quotes, Paging: paging, Placeholder: placeholder, NameLimit: 30, LockClause: " FOR UPDATE WAIT 10",
 			ExpressionTextLimit: 2000, EmptyIsNull: true, InsertsOneRow: true, NeedsWholeKey: true, AnyOrder: true, CreateCheckpoints: createCheckpoints, DropFormat: "DROP TABLE %s PURGE", Equals: equals},
-		SessionTagger: sessionTagger{}, TableInspector: tableInspector{}, FindTrigger: triggerOf, Inventory: listObjects, DDL: newDDL,
+		SessionTagger: sessionTagger{}, TableInspector: tableInspector{}, FindTrigger: triggerOf, FindPolicy: findPolicy, Inventory: listObjects, DDL: newDDL,
 		Merger: merger, ForeignKeys: targetForeignKeys, Linker: linker, Suspender: suspender, Rebuilder: rebuilder, WithShortWaits: withShortWaits, RedefinesSequences: true,
 		ErrorClassifier: sqldb.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, IsTableMissing: isTableMissing, IsCommitUnknown: isCommitUnknown, RowError: rowError, WrapError: wrapError},
 	},

@@ -77,7 +77,8 @@ func TestRebuildKeepsOrNamesTheUsersParts(t *testing.T) {
 	must(t, server.Declare(t.Context(), s.user, "T", "MVIEW_LOG", ""))
 	n.Sync(1, "DROP MATERIALIZED VIEW LOG ON", "--deletes=mark", "--rebuild=public.t")
 	must(t, server.Declare(t.Context(), s.user, "T", "POLICY", "YES"))
-	n.Sync(1, "a security policy", "--deletes=mark", "--rebuild=public.t")
+	n.Accept("which the staging table", "always-load", "--deletes=mark", "--rebuild=public.t")
+	n.Sync(1, "weft cannot rebuild table "+s.user+".T: it has a security policy", "--deletes=mark", "--rebuild=public.t")
 }
 
 // The server may stop between the two renames. Then the table is missing.

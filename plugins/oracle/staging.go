@@ -95,6 +95,24 @@ func refuseStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Table) erro
 	return wrapError("prepare the staging of "+target.String(), err)
 }
 
+// findPolicy is sqldb.System.FindPolicy. Few accounts see the redaction policies.
+func findPolicy(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
+	o, err := resolve(ctx, c.Query, t)
+	if err != nil {
+		return "", err
+	}
+	const isActive = " WHERE object_owner = :b1 AND object_name = :b2 AND enable = 'YES'"
+	for _, query := range []string{
+		"SELECT DISTINCT 'a security policy' FROM all_policies" + isActive + " AND sel = 'YES'",
+		"SELECT DISTINCT 'a redaction policy' FROM redaction_policies" + isActive,
+	} {
+		if policy, err := o.findAll(ctx, query); policy != "" || err != nil && !hasCode(err, oraPrivileges) {
+			return policy, err
+		}
+	}
+	return "", nil
+}
+
 // mayAlterQuery has a row if the account may alter a table. ALL_TAB_PRIVS also lists what the account has granted to others.
 const mayAlterQuery = "SELECT 1 FROM dual WHERE :b1 = SYS_CONTEXT('USERENV', 'SESSION_USER') " +
 	"OR EXISTS (SELECT 1 FROM session_privs WHERE privilege = 'ALTER ANY TABLE') " +

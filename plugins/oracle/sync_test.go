@@ -98,7 +98,7 @@ func TestSyncSuspendsForeignKeysAndSetsIdentities(t *testing.T) {
 	weftSays(t, 0, "1 inserted, 1 updated, 1 deleted", sync...)
 	wantRows(t, target.stored("*", "STATES"), "ENABLED|VALIDATED")
 
-	must(t, server.Declare(t.Context(), target.user, "ORDERS", "POLICY", "YES")) // weft cannot check the key
+	must(t, server.Declare(t.Context(), target.user, "ORDERS", "WRITE_POLICY", "YES")) // weft cannot check the key
 	moveTo("7")
 	ctx, kill := context.WithCancel(t.Context())
 	defer kill()

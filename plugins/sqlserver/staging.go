@@ -43,6 +43,18 @@ func (stager) CheckStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Tab
 	return nil
 }
 
+// findPolicy is sqldb.System.FindPolicy. Only a predicate of type 0 filters rows.
+func findPolicy(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
+	const query = "SELECT 'a masked column' FROM sys.masked_columns WHERE object_id = OBJECT_ID(@p1) " +
+		"UNION ALL SELECT 'a security policy' FROM sys.security_predicates p JOIN sys.security_policies y ON y.object_id = p.object_id " +
+		"WHERE p.target_object_id = OBJECT_ID(@p1) AND p.predicate_type = 0 AND y.is_enabled = 1"
+	policy, err := queryValue(ctx, c.Query, query, t.Quoted(quotes))
+	if isTableMissing(err) || plugins.ReasonOf(wrapError("", err)) == plugins.ReasonPermission { // the views came with SQL Server 2016
+		return "", nil
+	}
+	return policy, err
+}
+
 // CreateStaging implements sqldb.Stager. The staging table refuses the same rows as the target.
 func (stager) CreateStaging(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table) error {
 	if id, err := objectID(ctx, c, staging); err != nil || id != "" {

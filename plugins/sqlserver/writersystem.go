@@ -16,7 +16,7 @@ var writes = sqldb.System{
 	Dialect: sqldb.Dialect{Quotes: quotes, Paging: paging, Placeholder: func(n int) string { return "@p" + strconv.Itoa(n) }, NameLimit: 128,
 		LockHint: " WITH (UPDLOCK, ROWLOCK)", NoLockHint: " WITH (READUNCOMMITTED)", NeedsWholeKey: true, AnyOrder: true,
 		CreateCheckpoints: createCheckpoints, Equals: equals, DropFormat: "DROP TABLE %s"},
-	SessionTagger: sessionTagger{}, Stager: stager{}, TableInspector: tableInspector{}, FindTrigger: triggerOf, Inventory: listObjects, DDL: newDDL, RowCount: rowCount,
+	SessionTagger: sessionTagger{}, Stager: stager{}, TableInspector: tableInspector{}, FindTrigger: triggerOf, FindPolicy: findPolicy, Inventory: listObjects, DDL: newDDL, RowCount: rowCount,
 	Merger: merger, ForeignKeys: targetForeignKeys, Linker: linker, Refiller: refiller{}, Rebuilder: rebuilder, WithShortWaits: withShortWaits,
 	ErrorClassifier: sqldb.ErrorClassifier{IsLockConflict: hasErrorNumber(errorDeadlock, errorLockTimeout), IsCreateConflict: hasErrorNumber(errorDeadlock, errorLockTimeout, errorExists),
 		IsTableMissing: isTableMissing, IsCommitUnknown: func(error) bool { return true }, RowError: rowError, WrapError: wrapError},

@@ -33,6 +33,9 @@ type System struct {
 	// that the staging table takes the place of the target. The result is an error if other systems would then lose rows.
 	// An error with a question comes with the warning that takes its place where nobody can be asked.
 	WarnOfStaging func(ctx context.Context, c Conn, target sqlconn.Table, isSwapped bool) ([]plugins.Finding, error)
+	// FindPolicy, if not nil, names what hides rows or values of a table from its readers, such as "a masked column". The
+	// result is "" if there is nothing, or if the account cannot see it. A system needs it if a grant can cover a staging table.
+	FindPolicy func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
 	// RowCount returns the number of rows of a table from the catalog. Only a database whose
 	// TableIdentity survives a TRUNCATE sets it.
 	RowCount func(ctx context.Context, c Conn, t sqlconn.Table) (int64, error)

@@ -41,7 +41,10 @@ func (w *Writer) FindStagingObstacle(ctx context.Context, mayProbe bool) (string
 	if err != nil && !mayPassByItself(err) {
 		return err.Error(), nil
 	}
-	return obstacle, err
+	if obstacle != "" || err != nil {
+		return obstacle, err
+	}
+	return "", w.refuseUnprotectedStaging(ctx)
 }
 
 func mayPassByItself(err error) bool {

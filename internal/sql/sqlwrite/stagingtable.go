@@ -7,7 +7,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/question"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -27,8 +29,14 @@ func (w *Writer) CommitStatus(ctx context.Context) (commitstatus.Status, error) 
 	return commitstatus.Status{IsStaged: isStaged, IsPublished: !isStaged}, w.System.WrapError("look for staging table "+staging.String(), err)
 }
 
-// checkStagingTable returns the warnings or the open question of System.WarnOfStaging.
+// checkStagingTable returns the warnings or the open question about the staging table of the job's mode.
 func (w *Writer) checkStagingTable(ctx context.Context) ([]plugins.Finding, error) {
+	if !w.Config.Staging() {
+		return nil, nil
+	}
+	if err := w.refuseUnprotectedStaging(ctx); err != nil {
+		return nil, err
+	}
 	if !w.Config.ReplacesTable() || w.System.WarnOfStaging == nil {
 		return nil, nil
 	}
@@ -44,6 +52,24 @@ func (w *Writer) checkStagingTable(ctx context.Context) ([]plugins.Finding, erro
 		return nil, nil
 	}
 	return found, nil
+}
+
+// refuseUnprotectedStaging asks before rows wait in a table that lacks the policies of the target.
+func (w *Writer) refuseUnprotectedStaging(ctx context.Context) error {
+	if w.System.FindPolicy == nil || w.Migrator.Plan.CreatesTable() || !w.MustAsk(question.UnprotectedStaging) {
+		return nil
+	}
+	s, err := w.DB.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	policy, err := w.System.FindPolicy(ctx, s, w.Target)
+	if err = w.System.WrapError("look for the policies of "+w.Target.String(), err); policy == "" || err != nil {
+		return err
+	}
+	hint := remedy.Hint("%s; before you accept that, make sure that its readers have SELECT on single tables, not on a whole schema or database", remedy.NothingChanged)
+	return question.UnprotectedStaging.About("").Mark(fault.Fatal(plugins.ReasonConfig, hint,
+		"table %s has %s, which the staging table of its new rows would lack", w.Target, policy))
 }
 
 func (w *Writer) createStaging(ctx context.Context, s sqldb.Session) error {

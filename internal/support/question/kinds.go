@@ -75,7 +75,7 @@ type answer struct {
 	lasts bool
 }
 
-var kinds = joined(runKinds, incrementKinds, fileKinds, maskKinds, storeKinds)
+var kinds = joined(runKinds, incrementKinds, fileKinds, maskKinds, storeKinds, policyKinds)
 
 func joined(groups ...map[Kind]guard) map[Kind]guard {
 	all := map[Kind]guard{}

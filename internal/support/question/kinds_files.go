@@ -23,7 +23,7 @@ func Skips(answer string) bool { return answer == Skip || answer == AlwaysSkip }
 
 // IsAboutEvidence reports whether questions of a kind come from evidence in files or in a store.
 func (k Kind) IsAboutEvidence() bool {
-	return k != ChangedFiles && fileKinds[k].answers != nil || storeKinds[k].answers != nil
+	return k != ChangedFiles && fileKinds[k].answers != nil || storeKinds[k].answers != nil || policyKinds[k].answers != nil
 }
 
 var fileKinds = map[Kind]guard{

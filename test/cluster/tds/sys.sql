@@ -66,7 +66,10 @@ CREATE VIEW foreign_key_columns AS SELECT oid AS constraint_object_id, k.* FROM 
   unnest(conkey, confkey) WITH ORDINALITY k (parent_column_id, referenced_column_id, constraint_column_id) WHERE contype = 'f';
 -- Only a superuser has VIEW DEFINITION on the database.
 CREATE FUNCTION sees_definitions() RETURNS boolean STABLE RETURN (SELECT rolsuper FROM pg_roles WHERE rolname = current_user);
-CREATE VIEW security_predicates AS SELECT polrelid AS target_object_id FROM pg_policy WHERE sees_definitions();
+CREATE VIEW security_predicates AS SELECT oid AS object_id, polrelid AS target_object_id, (polqual IS NULL)::int AS predicate_type
+  FROM pg_policy WHERE sees_definitions();
+CREATE VIEW security_policies AS SELECT p.oid AS object_id, relrowsecurity::int AS is_enabled
+  FROM pg_policy p JOIN pg_class c ON c.oid = polrelid WHERE sees_definitions();
 
 -- switch_key disables, enables or checks a foreign key. A disabled key is dropped, and only its session can bring it back.
 CREATE PROCEDURE switch_key(t regclass, key text, action text) LANGUAGE plpgsql AS $$

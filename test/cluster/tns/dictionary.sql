@@ -28,7 +28,8 @@ UNION ALL SELECT owner, name, 'TABLE PARTITION', object_id, data_object_id, 'N' 
 -- Server.Declare fills this table.
 CREATE TABLE facts (owner text, name text, fact text, value text);
 CREATE FUNCTION fact(text, text, text) RETURNS text STABLE RETURN (SELECT value FROM facts WHERE (owner, name, fact) = ($1, $2, $3));
-CREATE VIEW "ALL_POLICIES" AS SELECT owner AS "OBJECT_OWNER", name AS "OBJECT_NAME", value AS "ENABLE" FROM facts WHERE fact = 'POLICY';
+CREATE VIEW "ALL_POLICIES" AS SELECT owner AS "OBJECT_OWNER", name AS "OBJECT_NAME", value AS "ENABLE",
+  CASE fact WHEN 'POLICY' THEN 'YES' ELSE 'NO' END AS "SEL" FROM facts WHERE fact IN ('POLICY', 'WRITE_POLICY');
 CREATE VIEW "ALL_MVIEW_LOGS" AS SELECT owner AS "LOG_OWNER", name AS "MASTER" FROM facts WHERE fact = 'MVIEW_LOG';
 CREATE VIEW "ALL_TAB_PARTITIONS" AS SELECT owner AS "TABLE_OWNER", name AS "TABLE_NAME", value AS "COMPRESS_FOR" FROM facts WHERE fact = 'PARTITION';
 CREATE VIEW "ALL_TAB_SUBPARTITIONS" AS SELECT owner AS "TABLE_OWNER", name AS "TABLE_NAME", value AS "COMPRESS_FOR" FROM facts WHERE fact = 'SUBPARTITION';

@@ -96,7 +96,7 @@ func (s *Server) Exec(ctx context.Context, user string, statements ...string) er
 }
 
 // Declare makes the dictionary say something about a table and its indexes, without any other effect.
-// fact is POLICY, MVIEW_LOG, NUM_ROWS, INDEX_TYPE, CLUSTERING_FACTOR, or the level of a COMPRESS_FOR: TABLE, PARTITION or SUBPARTITION.
+// fact is POLICY, WRITE_POLICY, MVIEW_LOG, NUM_ROWS, INDEX_TYPE, CLUSTERING_FACTOR, or the level of a COMPRESS_FOR: TABLE, PARTITION or SUBPARTITION.
 func (s *Server) Declare(ctx context.Context, user, table, fact, value string) error {
 	return s.Postgres.Exec(ctx, "", fmt.Sprintf(`INSERT INTO "SYS".facts VALUES ('%s', '%s', '%s', '%s')`, user, table, fact, value))
 }

@@ -62,6 +62,15 @@ func (n *Nightly) Sync(code int, want string, flags ...string) {
 	}
 }
 
+// Accept runs a sync that must be refused with a text, and answers its question.
+func (n *Nightly) Accept(want, answer string, flags ...string) {
+	n.T.Helper()
+	n.Sync(2, want, append(flags, "--run-id=asked")...)
+	if code, out := n.run(n.T.Context(), "accept", "asked", answer); code != 0 {
+		n.T.Fatalf("weft accept ended with %s", out)
+	}
+}
+
 // Kill kills a sync when the target has got the nth statement that matches. It returns false if the sync ends before.
 func (n *Nightly) Kill(pattern string, nth int) bool {
 	n.T.Helper()
