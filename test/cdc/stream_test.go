@@ -98,8 +98,8 @@ func TestStreamChangesSingleRowsOfATableWithoutAKey(t *testing.T) {
 		source.Exec("INSERT INTO t VALUES (1, 'x'), (4, 'z')", deleteOne, "UPDATE t SET a = 5 WHERE a = 3", "UPDATE t SET a = 6 WHERE a = 4")
 		source.Streams(target, "3 inserted, 0 updated, 2 deleted")
 		source.Equals(target, "SELECT a, lower(b), count(*) FROM t GROUP BY a, lower(b) ORDER BY 1")
-		source.Exec("DELETE FROM t").Streams(target, "7 deleted", "--allow-mass-delete")
-		source.Exec("INSERT INTO t VALUES (7, '')").Streams(target, "1 inserted")
+		source.Exec("DELETE FROM t WHERE a <> 6").Streams(target, "6 deleted")
+		source.Exec("INSERT INTO t VALUES (7, '')", "DELETE FROM t WHERE a = 6").Streams(target, "1 inserted, 0 updated, 1 deleted")
 		target.Expect("SELECT a, b FROM t", "7|")
 	})
 }
