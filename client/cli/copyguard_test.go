@@ -183,6 +183,7 @@ func copyWithWarnings(t *testing.T, s *shop) {
 	s.weft("copy", "shop", "dwh/many/", "-t", "events", "--incremental", "id", "--reader", "lookBack=0").want(t, 0, "id may be NULL")
 	s.weft("copy", "shop", "dwh", "-t", "days,orders").want(t, 0, "column day has zero dates")
 	s.weft("copy", "shop/orders", "dwh", "--drop", "note", "--upsert").want(t, 0, `column "note"`, "keep their old values")
+	s.weft("copy", "shop/orders", "dwh", "--drop", "note", "--upsert").want(t, 0).lacksText(t, "keep their old values")
 	s.weft("clean").want(t, 0, "would remove 0 files")
 }
 

@@ -124,14 +124,19 @@ func (m *Mapper) matchedColumns(t *sqldb.Table, target []plugins.Column) (indexe
 	return indexes
 }
 
-// WarnOfDropped names the columns of the table that a transform leaves out, because an update keeps their values.
+// WarnOfDropped names the columns of the table that a transform leaves out, because an update keeps their values. A run
+// warns only once of a column that weft has made. After that, the summary lists it.
 func (m *Mapper) WarnOfDropped(t *sqldb.Table, target []plugins.Column) (found []plugins.Finding) {
 	if m.Setup.Transform == nil || m.Config.Writes() == sqlconfig.Replace && !m.System.NeedsWholeKey {
 		return nil
 	}
+	var known []string
+	if plan := m.Migrator.Plan; plan != nil {
+		known = plan.Known.StaleColumns()
+	}
 	for _, c := range t.Columns {
 		if !c.Generated && m.Setup.Transform.Changes(c.Name) && !slices.ContainsFunc(target, func(t plugins.Column) bool { return t.Name == c.Name }) {
-			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "writeMode",
+			found = append(found, plugins.Finding{Severity: plugins.Warn, OnlyInChecks: slices.Contains(known, c.Name), Key: "writeMode",
 				Text: fmt.Sprintf("the transform does not deliver column %q, so the rows that table %s already has keep their old values there", c.Name, t),
 				Hint: "to remove them, drop the column from the table, or replace all rows"})
 		}
