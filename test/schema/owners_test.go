@@ -175,7 +175,9 @@ func TestKeysOfAnOwnerLoseNoRow(t *testing.T) {
 	}
 	wider := dbrig.NewPostgres(t).Exec("CREATE TABLE t (k text, v int, PRIMARY KEY (k, v))")
 	upsert := []string{"copy", source.URL() + "/t", wider.URL() + "/t", "--upsert"}
-	dbrig.Says(t, append(upsert, "--dry-run"), 0, "also has v, so a row whose value changes there is added beside its old version")
+	const addsVersions = "also has v, so a row whose value changes there is added beside its old version"
+	dbrig.Says(t, upsert, 2, addsVersions)
+	dbrig.Says(t, append(upsert, "--key=k,v", "--dry-run"), 0, addsVersions)
 	dbrig.Says(t, append(upsert, "--key=k"), 2, "(k) is no unique key of table")
 }
 

@@ -7,6 +7,8 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -92,21 +94,34 @@ func (m *Mapper) checkKey(t *sqldb.Table, target []plugins.Column) []plugins.Fin
 	return nil
 }
 
-// noteWiderKey names the columns by which an upsert finds rows beyond the key of its source. That is right for a table of
-// versions, and for a column that never changes, so it is no warning.
-func (m *Mapper) noteWiderKey(t *sqldb.Table, target []plugins.Column) []plugins.Finding {
+// checkWiderKey asks before an upsert or a sync by a column finds rows by more than the key of its source. That is right for a
+// table of versions, and for a column that never changes. A job that names its key has said so.
+func (m *Mapper) checkWiderKey(t *sqldb.Table, target []plugins.Column) ([]plugins.Finding, error) {
+	syncsByColumn := m.Config.Syncs() && m.Config.Sync.HasColumn()
+	if t.Unwritable != nil || m.Config.Writes() == sqlconfig.Insert && !syncsByColumn {
+		return nil, nil
+	}
 	key := m.declaredKey(t, target)
-	var more []string
+	var own, more []string
 	for _, i := range key {
-		if !isSourceKey(m.Setup, m.Setup.Columns[i]) {
+		if isSourceKey(m.Setup, m.Setup.Columns[i]) {
+			own = append(own, target[i].Name)
+		} else {
 			more = append(more, target[i].Name)
 		}
 	}
-	if more == nil || len(m.Setup.Definition.Key) == 0 || len(key)-len(more) < len(m.Setup.Definition.Key) {
-		return nil
+	if more == nil || len(own) == 0 || len(own) < len(m.Setup.Definition.Key) || len(sqldb.KeyNamed(t.Keys, own)) > 0 {
+		return nil, nil
 	}
-	return []plugins.Finding{{Severity: plugins.Note, Key: "writeMode",
-		Text: fmt.Sprintf("the key of table %s also has %s, so a row whose value changes there is added beside its old version", t, strings.Join(more, ", "))}}
+	names := strings.Join(more, ", ")
+	text := fmt.Sprintf("the key of table %s also has %s, so a row whose value changes there is added beside its old version", t, names)
+	meetsOldRows := syncsByColumn || !m.Config.ReplacesTable() && !m.Setup.RequiresEmptyTarget
+	if !meetsOldRows || len(m.Config.KeyColumns()) > 0 || !m.MustAsk(question.WiderKey) {
+		return []plugins.Finding{{Severity: plugins.Note, Key: "writeMode", Text: text}}, nil
+	}
+	return nil, question.WiderKey.About(names).Mark(fault.Fatal(plugins.ReasonSchema,
+		remedy.Hint("%s; a sync that compares all rows keeps only the present versions. %s says that this key is the right one",
+			remedy.NothingChanged, remedy.Key.To(strings.Join(slices.Concat(own, more), ","))), "%s", text))
 }
 
 // MatchedColumns returns the indexes of the columns by which an update or a replace finds rows. Map has found them.

@@ -119,8 +119,12 @@ func (m *Mapper) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		found = append(found, plugins.Finding{Severity: plugins.Warn, OnlyInChecks: true, Key: "table", Hint: "use one channel, or mode staging",
 			Text: fmt.Sprintf("table %s has %s: several channels block each other there, and may deadlock", t, t.DeadlockCause)})
 	}
+	if notes, err = m.checkWiderKey(t, target); err != nil {
+		return nil, nil, err
+	}
+	found = append(found, notes...)
 	if m.Config.Writes() != sqlconfig.Insert && t.Unwritable == nil {
-		found = slices.Concat(found, m.checkKey(t, target), m.checkNamedKey(t), m.noteWiderKey(t, target), m.WarnOfDropped(t, target))
+		found = slices.Concat(found, m.checkKey(t, target), m.checkNamedKey(t), m.WarnOfDropped(t, target))
 		m.matched = m.matchedColumns(t, target)
 		m.upsertKey = m.findUpsertKey(t, target)
 		m.caseless = m.findCaseless(ctx, t, target)

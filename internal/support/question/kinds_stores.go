@@ -5,6 +5,7 @@ const (
 	OpenTransaction  Kind = "open-transaction"
 	ForgottenChanges Kind = "forgotten-changes"
 	UnsearchedKeys   Kind = "unsearched-keys"
+	WiderKey         Kind = "wider-key"
 	UncheckedRows    Kind = "unchecked-rows"
 	PublishedStaging Kind = "published-staging"
 	BypassedPolicies Kind = "bypassed-policies"
@@ -24,6 +25,9 @@ var storeKinds = map[Kind]guard{
 		{name: Load, effect: says("the next run upserts all rows, and of rows with one key the target keeps only one")},
 		{name: AlwaysLoad, lasts: true, effect: says("the key is unique, so later runs stop only if they find different rows with one key")},
 	}},
+	WiderKey: {AllLoads, []answer{{name: AlwaysLoad, lasts: true, effect: func(q Question) string {
+		return "the target keeps versions, or " + q.Subject + " never changes, so all later runs add a row that has another value there"
+	}}}},
 	UncheckedRows: {NextLoad, []answer{
 		{name: Load, effect: says("the next run writes its rows, even if they violate these constraints")},
 		{name: AlwaysLoad, lasts: true, effect: says("the rows of this job fulfil these constraints, so no later run asks about them")},
