@@ -26,11 +26,16 @@ func newLoggedShop(t *testing.T) *loggedShop {
 	s := &loggedShop{Rig: rig.New(t, nil, shared.LoggedMariaDB(t), &program), t: t, home: t.TempDir()}
 	s.schema, s.db = s.Schema(t)
 	s.execute("CREATE TABLE a (id int PRIMARY KEY, name varchar(9))", "CREATE TABLE b LIKE a", "INSERT INTO a VALUES (9, 'early')")
-	var file, offset, filter string
-	must(t, s.db.QueryRowContext(t.Context(), "SHOW MASTER STATUS").Scan(&file, &offset, &filter, &filter))
-	s.start = fmt.Sprintf(`"start": {"journalName": %q, "position": %s}`, file, offset)
+	s.start = s.placeInLog()
 	s.execute("INSERT INTO a VALUES (1, 'x')", "UPDATE a SET id = 2, name = NULL WHERE id = 1", "FLUSH LOGS", "DELETE FROM a WHERE id = 2", "INSERT INTO b VALUES (5, 'y')")
 	return s
+}
+
+// placeInLog returns the setting with which a job begins at the next change.
+func (s *loggedShop) placeInLog() string {
+	var file, offset, filter string
+	must(s.t, s.db.QueryRowContext(s.t.Context(), "SHOW MASTER STATUS").Scan(&file, &offset, &filter, &filter))
+	return fmt.Sprintf(`"start": {"journalName": %q, "position": %s}`, file, offset)
 }
 
 func (s *loggedShop) execute(statements ...string) {
@@ -93,6 +98,27 @@ func TestBinlogReaderFillsOneTableAndContinues(t *testing.T) {
 	must(t, s.db.QueryRowContext(t.Context(), "SELECT GROUP_CONCAT(CONCAT_WS(' ', `table`, type, before_id, after_id) ORDER BY ts) FROM changes").Scan(&got))
 	if want := "a INSERT 1,a UPDATE 1 2,a DELETE 2,b INSERT 5,c INSERT 6,b DELETE 5"; got != want {
 		t.Errorf("the table has %s, want %s", got, want)
+	}
+}
+
+func TestBinlogReaderDoesNotBeginAgainInAFilledTarget(t *testing.T) {
+	s := newLoggedShop(t)
+	s.execute("CREATE TABLE changes (type text, after_id int)")
+	writer := fmt.Sprintf(`{"name": "mysqlwriter", "parameter": {"username": "test", "password": "test",
+		"column": ["type", "after_id"], "connection": [{"jdbcUrl": %q, "table": ["changes"]}]}}`, s.JDBC(s.schema))
+	job := func(keys string) string { return s.job(`"table": ["b"], `+keys, writer) }
+	s.follow(job(s.start), "first")
+
+	s.home = t.TempDir()
+	lacking := s.placeInLog()
+	s.execute("INSERT INTO b VALUES (6, '')")
+	s.weft("run", job(s.start)).Wait(t).Want(t, 2, "is not empty", `"onGap": "skip"`)
+	s.follow(job(lacking+`, "onGap": "skip"`), "second")
+	s.follow(job(s.start), "third", "INSERT INTO b VALUES (7, '')")
+	var got string
+	must(t, s.db.QueryRowContext(t.Context(), "SELECT GROUP_CONCAT(after_id ORDER BY after_id) FROM changes").Scan(&got))
+	if got != "5,6,7" {
+		t.Errorf("the table has the changes of %s, want 5,6,7", got)
 	}
 }
 

@@ -163,15 +163,24 @@ func (h *History) markOf(ctx context.Context, t table, writer plugins.Writer) (c
 		}
 	}
 	mark.IsStaged = info.Delivery.MovesFiles
-	if isKnown || info.FindRows == nil || h.o.Spec.Binlog != nil { // its target has the rows of FlinkX, or of other tables
+	// The tables of a binlogreader share their target. And a gap would cost a job that takes over from FlinkX its first changes.
+	isOld := h.o.Spec.Binlog != nil
+	if isKnown || info.FindRows == nil || isOld && (h.position.Token != "" || t.settings.PassesGaps()) {
 		return mark, nil
 	}
 	filled, err := info.FindRows(ctx)
-	if filled != "" {
-		mark.Gap = fmt.Sprintf("%s is not empty, but this state folder has no position for it under the job name %s", filled, h.o.Spec.Name)
+	if filled == "" {
+		return mark, err
+	}
+	mark.Gap = fmt.Sprintf("%s is not empty, but this state folder has no position for it under the job name %s", filled, h.o.Spec.Name)
+	if isOld {
+		return mark, refusal(plugins.ReasonPosition, oldStartHint, "the job could lose changes, or write them twice: %s", mark.Gap)
 	}
 	return mark, err
 }
+
+var oldStartHint = remedy.Hint(`nothing was written; use the state folder of the earlier runs if you have it. Otherwise set "start" to the first change ` +
+	`that the target lacks, and run the job once with "onGap": "skip" in its reader. Without "start" it then begins now`)
 
 // planTable completes the part of a table.
 func (h *History) planTable(ctx context.Context, t table, w *changelog.LogRange, mark changelog.Mark, found changelog.DDLClassification) (err error) {
