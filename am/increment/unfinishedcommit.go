@@ -20,11 +20,15 @@ func (s *search) checkUnfinished(ctx context.Context, loads []load) error {
 	if s.Spec.Table != nil {
 		recent = 1
 	}
-	loads = loads[max(0, len(loads)-recent):]
+	isChecked := false // a later run has come past this check, which back-fills and old days do not meet
 	for i, l := range slices.Backward(loads) {
 		if l.Kind == job.SetByHand && l.selectsSame() {
 			break
 		}
+		if isChecked && i < len(loads)-recent && s.recent[l.Run].State != ledger.Committing {
+			continue
+		}
+		isChecked = isChecked || l.Kind == job.NewRows && !l.KeepsPosition && l.selectsSame()
 		repeats := func(later load) bool {
 			return later.Kind == job.BackFill && later.From == l.From && later.Until == l.Until
 		}
