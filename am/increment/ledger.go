@@ -263,6 +263,7 @@ func (s *search) fetchAllPositions(ctx context.Context, isForRun bool) error {
 	}
 	s.identifyServers(ctx)
 	return s.withLedger(ctx, s.Options, func(own *ledgerPositions) error {
+		s.isInLedger = true
 		s.identifyTarget(ctx, own.target)
 		all, err := s.findFirstServers(ctx, own)
 		if err != nil {

@@ -62,6 +62,8 @@ type search struct {
 	rolledBack jobledger.LostLoads
 	// part is the partition or the folder of this run in that ledger.
 	part string
+	// isInLedger says that the ledger of the target keeps the positions of the job.
+	isInLedger bool
 	// isStored says that the start is decided, and stored in its position.
 	isStored bool
 	old      *checkpoint.Position // set by weft 0.1.0, if it is unknown which rows were read
@@ -103,6 +105,9 @@ func FindStart(ctx context.Context, o Options) (_ *StartPoint, err error) {
 		}
 	}
 	if err := s.chooseRange(ctx, refusal); err != nil {
+		return s.StartPoint, err
+	}
+	if err := s.checkUnrecorded(ctx); err != nil {
 		return s.StartPoint, err
 	}
 	return s.StartPoint, s.atEachAddress(ctx, s.positions, func() error { return s.checkRecord(ctx) })

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/question"
@@ -86,6 +87,34 @@ func (s *search) checkRecord(ctx context.Context) error {
 		}
 		return s.refuseUnknown(ctx, unknown)
 	})
+}
+
+// checkUnrecorded refuses the first run of a state folder if its target has rows, and has no place for a position. That is so
+// in a topic whose ledger is closed. Nothing can show there whether the rows are those of the job.
+func (s *search) checkUnrecorded(ctx context.Context) error {
+	isFirstRun := len(s.positions) == 0 && s.ranges != nil && s.Spec.Range == nil && !s.needsEmptyTarget()
+	doubles := s.delivery.Repeat == plugins.RepeatDoubles && s.removal.Extent == "" && s.Stream.Source.Reread != plugins.RereadAll
+	if !isFirstRun || !doubles || s.isInLedger || !jobledger.SharesPositions(s.Spec) {
+		return nil
+	}
+	isEmpty := true
+	err := s.Spec.WithWriter(s.Registry, s.Run, s.Log, func(w plugins.Writer) (err error) {
+		info := plugins.TargetInfoOf(w)
+		if _, hasRecord := tablesync.TargetOf(w); !hasRecord && info.FindRows != nil {
+			isEmpty, err = info.IsWiped(ctx)
+		}
+		return err
+	})
+	if err != nil && plugins.ClassOf(err) == plugins.Transient {
+		return err
+	}
+	if isEmpty || err != nil { // the account need not be able to read its target
+		return nil
+	}
+	return s.object(remedy.Hint("use the state folder of the earlier runs if you have it. Otherwise, if the target has the rows of this job up to a VALUE of %s, "+
+		"%s continues after them. If it has none of them, %s reads them all", s.Stream.Source.Column, s.setCommand("VALUE"), s.resetCommand()),
+		"%s is not empty, and neither a ledger there nor this state folder has a position of the job: this run could add the same rows again",
+		fullName(s.Stream.Target))
 }
 
 // needsEmptyTarget reports whether requireEmptyTarget applies, because the run reads all rows.

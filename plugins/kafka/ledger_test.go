@@ -211,6 +211,24 @@ func TestClosedLedgerLeavesTheStateFolder(t *testing.T) {
 	night(newAccount(t, target.name).user, inTarget)
 }
 
+func TestIncrementWithoutALedgerNeedsItsPosition(t *testing.T) {
+	source, target := newTopic(t, 1).add(0, "a"), newTopic(t, 1)
+	a := newAccount(t, target.name+".")
+	job := []string{source.url(), a.url(target.name), "--writer=ca=" + broker.CA, "--incremental=offset", "--append"}
+	command := append([]string{"copy"}, job...)
+	a.deny(kadm.OpAll)
+	a.does(command...)
+	source.add(0, "b")
+	fresh := newAccount(t, target.name)
+	fresh.says(2, "could add the same rows again", command...)
+	target.want("a")
+	a.does(command...)
+	target.want("a", "b")
+	fresh.does(append([]string{"position", "reset"}, job...)...)
+	fresh.does(command...)
+	target.want("a", "b", "a", "b")
+}
+
 func TestRunThatWasKilledWithoutALedger(t *testing.T) {
 	values, target, run := numbered("%020d", 10_000), newTopic(t, 1), newName()
 	a := newAccount(t, target.name+".")
