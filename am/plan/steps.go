@@ -340,6 +340,9 @@ func checkRows(ctx context.Context, o Options, s withSplits) (checked, error) {
 	if err := refuseSecondCopies(ctx, o, s.Plan); err != nil {
 		return checked{}, err
 	}
+	if err := identifyFiles(ctx, o, s.Plan); err != nil {
+		return checked{}, err
+	}
 	if err := refuseForgottenTarget(ctx, o, s.withSource); err != nil {
 		return checked{}, err
 	}

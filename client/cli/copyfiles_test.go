@@ -67,8 +67,8 @@ func TestEscapeFormulas(t *testing.T) {
 	file := d.file("in.csv", "id,@note\n-1,=1+1\n2,\" +A1,\"\n3,-5\n4,\n")
 	const escaped = "id,'@note\n-1,'=1+1\n2,\"' +A1,\"\n3,-5\n4,\n"
 	d.exports(file, "out.csv", escaped, "--escape-formulas")
-	for range 2 {
-		d.copy(file, d.path("folder"), "--escape-formulas", "--append").want(t, 0)
+	for _, run := range []string{"first", "second"} {
+		d.copy(file, d.path("folder"), "--escape-formulas", "--append", "--run-id", run).want(t, 0)
 	}
 	d.copy(file, d.table("t"), "--escape-formulas").want(t, 2, "no CSV")
 }

@@ -261,9 +261,9 @@ func TestTablePatternWithAlternatives(t *testing.T) {
 func TestYearsInNestedValues(t *testing.T) {
 	l := newLocalJobs(t)
 	write(t, filepath.Join(l.dir, "in"), `{"k":["0000-12-31"]}`+"\n"+`{"k":["+10000-01-01"]}`+"\n"+`{"k":["0001-01-01",null,"9999-12-31"]}`)
-	for _, format := range []string{`"fileType": "orc"`, `"fileType": "parquet"`, `"rowFormat": "json"`} {
+	for folder, format := range map[string]string{"orc": `"fileType": "orc"`, "parquet": `"fileType": "parquet"`, "json": `"rowFormat": "json"`} {
 		l.run(side("hdfs", `"path": "file://${dir}/in", "column": ["v"]`),
-			side("hdfs", format+`, "path": "file://${dir}/out", "column": [{"name": "v", "type": "map<string,array<date>>"}]`),
+			side("hdfs", format+`, "path": "file://${dir}/`+folder+`", "column": [{"name": "v", "type": "map<string,array<date>>"}]`),
 		).want(t, 0, "1 written, 2 dirty", "outside the years")
 	}
 }

@@ -86,7 +86,7 @@ var rerunSentences = map[jobledger.Rerun]string{
 	jobledger.RerunIsRefused:     "A rerun is safe: weft refuses it if the target has rows.",
 	jobledger.RerunIsUnknown:     "A rerun may not be safe: weft cannot tell what it does to the rows of this run.",
 	jobledger.RerunRunsOwnSQL:    "A rerun may not be safe: that depends on the job's preSql and postSql.",
-	jobledger.RerunDoubles:       "A rerun is not safe: it appends the same rows again.",
+	jobledger.RerunDoubles:       "A rerun is not safe: it can append the same rows again.",
 }
 
 // rerunSentence says whether the command that has started a run can be given again without doubling a row.

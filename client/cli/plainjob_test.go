@@ -19,9 +19,9 @@ func TestSummaryKnowsWhatARerunDoes(t *testing.T) {
 	}{
 		{"copy DIR/in.csv TARGET", "", "is safe: weft refuses it", 2},
 		{"copy DIR/in.csv TARGET", "DIR/out.csv", "is safe: weft refuses it", 2},
-		{"copy DIR/in.csv TARGET --append", "", "is not safe", 4},
-		{"copy DIR/in.csv TARGET --append", "DIR/out", "is not safe", 4},
-		{"copy DIR/in.csv TARGET --append --partition dt=2026-03-01", "", "is not safe", 4},
+		{"copy DIR/in.csv TARGET --append", "", "is not safe", 2}, // the file is unchanged, so weft asks
+		{"copy DIR/in.csv TARGET --append", "DIR/out", "is not safe", 2},
+		{"copy DIR/in.csv TARGET --append --partition dt=2026-03-01", "", "is not safe", 2},
 		{"copy DIR/in.csv TARGET --append --run-id a", "", "is safe with the same --run-id", 2},
 		{"copy DIR/in.csv TARGET --replace", "DIR/out.csv", "is safe: it replaces", 2},
 		{"copy DIR/in.csv TARGET --replace --partition dt=2026-03-01", "", "is safe: it replaces", 2},

@@ -68,7 +68,9 @@ func writeEarlierLoads(b *strings.Builder, r *job.Result) {
 			fmt.Fprintf(b, "%-10s %s\n", note[0], escapeLineFeeds(note[1]))
 		}
 	}
-	if earlier := r.LoadedBefore; earlier != nil {
+	if earlier := r.LoadedBefore; earlier != nil && earlier.Run != "" {
+		fmt.Fprintf(b, "earlier    run %s has appended the same files; nothing was moved this time\n", escapeLineFeeds(earlier.Run))
+	} else if earlier != nil {
 		way := "--again KEY runs it again"
 		if r.Files != nil {
 			way = "a new run id loads the next files"

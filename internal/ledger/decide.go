@@ -41,6 +41,7 @@ import (
 //	a new file of this plan, in its list of loaded files          Replan; ReadAgain if the plan has begun
 //	anything, and the target shows a commit that has stopped      Refuse
 //	the same append, stopped after the last step of its commit    Refuse
+//	these files in its last load, and the run has no chosen id    Refuse
 //	a conflicting direct load that is taken for dead              Revoke it
 //	otherwise                                                     Proceed
 //
@@ -54,7 +55,7 @@ func Decide(r Request, f Facts) Verdict {
 	v := Verdict{Action: Proceed}
 	rules := []func() *Verdict{d.lostCommit, d.committedBefore, d.replacedRows, d.replacedCommit, d.begunElsewhere, d.newerRows,
 		d.otherSource, d.oldSnapshot, d.earlierTry, d.otherLoads, d.failedAppend, d.laterAppend, d.appendedDate, d.filesLoadedSince,
-		d.stoppedCommit, d.unrecordedAppend, d.silentLoad}
+		d.stoppedCommit, d.unrecordedAppend, d.sameFiles, d.silentLoad}
 	switch r.Step {
 	case AtCheck:
 		rules = []func() *Verdict{d.objection, d.stoppedCommit}

@@ -36,6 +36,19 @@ func (d *decision) unrecordedAppend() *Verdict {
 	return refuse(AllRows, last)
 }
 
+// sameFiles keeps a new run from adding the files of the last load again. That may be the retry of a run that was killed after
+// its commit. A run id of the user's choice says that the load is another one.
+func (d *decision) sameFiles() *Verdict {
+	if d.Files == "" || d.IsNamed || d.AllowsSameFiles || d.Step != AtBegin || d.stored != nil || d.HasCommit {
+		return nil
+	}
+	last := d.findLast(func(l *Load) bool { return l.Part == d.Part && l.State != Aborted && !l.IsUntouched })
+	if last == nil || last.State != Committed || !last.HasRows || last.Files != d.Files || !d.hasRowsOf(last) || d.ask(IsTargetEmpty, last) {
+		return nil
+	}
+	return refuse(SameFiles, last)
+}
+
 // unfinishedAppend returns the earlier load that has added the rows of this new one, and has not ended; nil if there is none.
 // Only the last load of the same rows counts, so a failure that later runs have passed stops nothing.
 func (d *decision) unfinishedAppend() *Load {

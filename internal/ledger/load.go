@@ -70,6 +70,8 @@ type Load struct {
 	DatedSource string `json:"dated_source,omitempty"`
 	// HasFiles says that the source is files or a partition. Reading it again brings the same old rows.
 	HasFiles bool `json:"files,omitempty"`
+	// Files is a digest of the files of an append, and of their versions. weft 0.9.0 has not stored it.
+	Files string `json:"appended_files,omitempty"`
 	// Local is zero unless the source is on the run's machine: in its files, or in a server at localhost.
 	Local LocalSource `json:"local,omitzero"`
 	// Source is nil unless a native job loads a part that it names from tables of a database. weft 0.8.0 has not stored it.

@@ -51,6 +51,9 @@ type Request struct {
 	EqualReads []string
 	// DoublesRows says that such a job writes through a RowDoubler.
 	DoublesRows bool
+	// FileCount is the number of Load.Files. AllowsSameFiles says that a person wants their rows a second time.
+	FileCount       int64
+	AllowsSameFiles bool
 	// AppendsDate says that a scheduler has started the run, that a date selects its rows, and that a second run would add them
 	// again. Loads from DateBegins or earlier are not of that date, although they may have the same settings.
 	AppendsDate bool
@@ -210,6 +213,8 @@ const (
 	LoadedSince Reason = "loaded since"
 	// DateAppended: another run has appended the rows of the same date.
 	DateAppended Reason = "date appended"
+	// SameFiles: the last load has appended the same files.
+	SameFiles Reason = "same files"
 	// FilesLoaded: another load has taken new files of this plan. Verdict.Other is nil.
 	FilesLoaded Reason = "files loaded"
 	// Objection: what the check has found does not come from this load.

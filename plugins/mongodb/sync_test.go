@@ -92,8 +92,8 @@ func TestRulesOfTheCollectionMakeRowsWithoutAKeyDirty(t *testing.T) {
 	must(t, err)
 	r, file := rig.New(t, nil, nil, &program), rig.File(t, "rows.csv", "n,v\n1,a\n2,b\n")
 	for _, s := range []*session{validated, indexed} {
-		for range 2 {
-			ran := r.Weft(t, "copy", file, urlOf(s), "--append", "--setting", "errorLimit.record=1", "--state-dir", t.TempDir(), "-o", "json")
+		for _, run := range []string{"first", "second"} {
+			ran := r.Weft(t, "copy", file, urlOf(s), "--append", "--run-id", run, "--setting", "errorLimit.record=1", "--state-dir", t.TempDir(), "-o", "json")
 			if result := ran.Result(t); result.RowsDirty != 1 || result.RowsWritten != 1 {
 				t.Errorf("%s: %+v", s.Collection, result)
 			}

@@ -166,7 +166,7 @@ func (r *Run) eachPlannedSplit(yield func(plugins.Split) bool) {
 // isNeeded is false for a run that would only leave a ledger which no later run asks.
 func (l *load) isNeeded() bool {
 	r := &l.request
-	if r.IsNamed || r.TakesNewFiles || r.DoublesRows || r.Source != nil || l.head.Number > 0 || !r.AddsRows() || len(r.Respects) > 0 {
+	if r.IsNamed || r.TakesNewFiles || r.DoublesRows || r.Files != "" || r.Source != nil || l.head.Number > 0 || !r.AddsRows() || len(r.Respects) > 0 {
 		return true
 	}
 	if l.run.plan.Memory.IsNeeded && (r.Mode == ledger.Append || r.Part != "") {
@@ -239,7 +239,7 @@ func (l *load) settle(ctx context.Context) (_ *ledger.Load, err error) {
 // report lets the run succeed with the counts of the earlier load.
 func (l *load) report(ctx context.Context, v ledger.Verdict) error {
 	done, err := l.target.Entry(ctx, l.head, l.run.ID)
-	if done == nil && err == nil && v.Reason == "" { // a single file has carried the entry
+	if done == nil && err == nil && v.Reason != ledger.Overwritten { // a single file has carried the entry, or it is another run's
 		done = v.Other
 	}
 	if done == nil {
@@ -253,6 +253,9 @@ func (l *load) report(ctx context.Context, v ledger.Verdict) error {
 	l.run.earlierLoad = &job.EarlierLoad{Committed: done.Changed}
 	if v.Reason == ledger.Overwritten {
 		l.run.earlierLoad.ReplacedBy = job.WithoutTableRuns(v.Other.Run)
+	}
+	if v.Reason == ledger.SameFiles {
+		l.run.earlierLoad.Run = job.WithoutTableRuns(v.Other.Run)
 	}
 	l.run.unchanged = new(tablesync.Unchanged)
 	return nil

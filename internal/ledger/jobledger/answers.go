@@ -104,6 +104,8 @@ func questionOf(r ledger.Request, v ledger.Verdict) *question.Question {
 		return new(question.AppendedDate.About(job.WithoutTableRuns(v.Other.Run), r.Reads, r.LogicalDate.Unix()).Counting(rows, 0))
 	case ledger.OldSnapshot: // it has no evidence, so that a lasting answer covers all days
 		return new(question.OldSnapshot.About("").Counting(rows, 0))
+	case ledger.SameFiles: // the same holds here
+		return new(question.SecondCopy.About("").Counting(r.FileCount, 0))
 	case ledger.OtherSource:
 		return new(question.ForeignRows.About(r.Part, v.Other.Run).Counting(rows, 0))
 	case ledger.PartOfFiles, ledger.PartOfRows, ledger.AllRows, ledger.PartOfRun:
@@ -145,7 +147,8 @@ func (t *Target) decideWithAnswers(ctx context.Context, h *ledger.Head, r ledger
 		}
 		again := r
 		again.Again = "accepted-" + q.Evidence
-		isAnswered := t.AnswerIn(h, *q) != nil || q.Kind == question.ChangedJob && t.AnswerIn(h, q.As(question.RepeatedRun)) != nil
+		choice := t.AnswerIn(h, *q)
+		isAnswered := choice != nil || q.Kind == question.ChangedJob && t.AnswerIn(h, q.As(question.RepeatedRun)) != nil
 		switch {
 		case !isAnswered && q.Kind == question.ChangedJob: // one question shall cover both guards
 			next, err := t.decide(ctx, again, facts)
@@ -159,6 +162,11 @@ func (t *Target) decideWithAnswers(ctx context.Context, h *ledger.Head, r ledger
 			r.AcceptsDeleted = true
 		case q.Kind == question.OlderLoad, q.Kind == question.AppendedDate:
 			r.AllowsOlder = true
+		case q.Kind == question.SecondCopy && question.Skips(choice.Answer):
+			v.Action = ledger.Report
+			return v, nil
+		case q.Kind == question.SecondCopy:
+			r.AllowsSameFiles = true
 		case q.Kind == question.OldSnapshot:
 			r.IsLaterDay = nil
 		case q.Kind == question.ForeignRows && !r.TakesOver:

@@ -159,6 +159,10 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 			remedy.Hint("if that run has all rows of the date, this one is not needed. If you have removed them, or if the source has only other rows now, %s with %s",
 				remedy.Repeat, remedy.AllowOlder),
 			"run %s has appended rows of this date already, %s: they would be there twice", other, at(v.Other.Changed))
+	case ledger.SameFiles:
+		return fault.Fatal(plugins.ReasonExists,
+			remedy.Hint("%s; if this is a retry, nothing is left to do. A run with a new %s adds the rows once more", remedy.NothingChanged, remedy.RunID),
+			"run %s has appended the same files %s, and they have not changed: the target would get the same rows twice", other, at(v.Other.Changed))
 	case ledger.FilesLoaded:
 		return fault.Fatal(job.ReasonCheckpoint, "the run is no longer needed; the next run of the job loads the files that are left",
 			"a later run has taken over the new files of run %s", own)

@@ -49,6 +49,7 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 	if filter := spec.Selection(); filter != "" {
 		r.Filter = ledger.Digest(job.WithoutDates(filter))
 	}
+	r.Files, r.FileCount = plan.AppendedFiles.Digest, plan.AppendedFiles.Count
 	r.Dates = digests.Dates
 	r.DatedSource = digests.DatedSource
 	if r.FirstTry.IsZero() || r.FirstTry.After(plan.Created) {

@@ -65,6 +65,14 @@ type EarlierLoad struct {
 	Committed time.Time `json:"committed"`
 	// ReplacedBy is the run that has replaced its rows since, if there is one.
 	ReplacedBy string `json:"replaced_by,omitempty"`
+	// Run is set if the load is that of another run, which has appended the same files.
+	Run string `json:"run_id,omitempty"`
+}
+
+// AppendedFiles identifies the files of an append, with the transforms of their rows.
+type AppendedFiles struct {
+	Count  int64  `json:"count"`
+	Digest string `json:"digest"`
 }
 
 // HasPositionOfCall reports whether each call of an old tool's command has a position of its own.

@@ -30,6 +30,8 @@ type Plan struct {
 	Memory FileMemory `json:"memory,omitzero"`
 	// NewFiles is nil unless the job reads only the files that its target has not got.
 	NewFiles *NewFiles `json:"new_files,omitempty"`
+	// AppendedFiles is zero unless a second run of the job would add the rows of the same files again.
+	AppendedFiles AppendedFiles `json:"appended_files,omitzero"`
 	// Source are the reader's own columns if the job has transforms. Columns are then their result.
 	Source []plugins.Column `json:"source_columns,omitempty"`
 	// MayHaveVersions says that the source is a table that does not declare the key of the upsert as unique.

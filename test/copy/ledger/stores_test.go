@@ -58,6 +58,8 @@ func checkFailedAppend(t *testing.T, target string, flags ...string) {
 	}
 	s.Says(0, "30 written", "resume", stopAndRepeat(), state)
 	s.wantRows(rowsOf(true, 1))
+	_, offer, _ := strings.Cut(s.Says(1, "has appended the same files", cron...), "weft accept ")
+	s.Says(0, "accepted", "accept", strings.Fields(offer)[0], "always-load", state)
 	s.Says(0, "30 written", append(cron, "--give-up="+stopAndRepeat())...)
 	s.wantRows(rowsOf(true, 1, 1, 1))
 }
