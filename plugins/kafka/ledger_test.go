@@ -214,8 +214,7 @@ func TestClosedLedgerLeavesTheStateFolder(t *testing.T) {
 func TestIncrementWithoutALedgerNeedsItsPosition(t *testing.T) {
 	source, target := newTopic(t, 1).add(0, "a"), newTopic(t, 1)
 	a := newAccount(t, target.name+".")
-	job := []string{source.url(), a.url(target.name), "--writer=ca=" + broker.CA, "--incremental=offset", "--append"}
-	command := append([]string{"copy"}, job...)
+	command := []string{"copy", source.url(), a.url(target.name), "--writer=ca=" + broker.CA, "--incremental=offset", "--append"}
 	a.deny(kadm.OpAll)
 	a.does(command...)
 	source.add(0, "b")
@@ -224,7 +223,7 @@ func TestIncrementWithoutALedgerNeedsItsPosition(t *testing.T) {
 	target.want("a")
 	a.does(command...)
 	target.want("a", "b")
-	fresh.does(append([]string{"position", "reset"}, job...)...)
+	fresh.does("position", "reset", fresh.saves(command...))
 	fresh.does(command...)
 	target.want("a", "b", "a", "b")
 }
