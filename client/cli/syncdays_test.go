@@ -56,6 +56,15 @@ func (n *nights) wantRows(target string, want int) {
 	}
 }
 
+// codeOfMassDelete is the exit code of a refused sync that has read rows. A job with many tables does not promise that it
+// has changed nothing.
+func codeOfMassDelete(source string) int {
+	if source == "" {
+		return 1
+	}
+	return 2
+}
+
 func TestSnapshotsInDatedFiles(t *testing.T) {
 	t.Parallel()
 	for target, source := range map[string]string{"dt=2026-03-0%d/": "/t", "out/t-2026030%d.csv": "/t", "2026/03/0%d/": ""} {
@@ -80,7 +89,7 @@ func TestSnapshotsInDatedFiles(t *testing.T) {
 
 		n.change("DELETE FROM t WHERE id > 10")
 		for _, refused := range []int{4, 5} {
-			sync(refused).want(t, 1, "E3030", "would get only 10 rows", "has 1800")
+			sync(refused).want(t, codeOfMassDelete(source), "E3030", "would get only 10 rows", "has 1800")
 			n.wantRows(day(refused), 0)
 		}
 		sync(5, "--allow-mass-delete").want(t, 0)
@@ -163,7 +172,7 @@ func TestKeepDaysRemovesTheOldestSnapshots(t *testing.T) {
 
 		// A refused day removes nothing, and a back-fill no later day.
 		n.change("DELETE FROM t WHERE id > 10")
-		sync(21, "--keep-days=1").want(t, 1, "E3030")
+		sync(21, "--keep-days=1").want(t, codeOfMassDelete(source), "E3030")
 		sync(3, "--keep-days=3", "--allow-mass-delete").want(t, 0, "older than the days that the job keeps")
 		n.wantRows(day(3), 0)
 		sync(3, "--keep-days=1", "--allow-mass-delete", "--replace-old-day").want(t, 0)

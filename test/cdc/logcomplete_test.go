@@ -121,7 +121,7 @@ func TestSyncByLogNoticesStatementsThatAFilterDrops(t *testing.T) {
 	source.SyncSays(target, 0, "18 inserted", dbrig.ByLog()...)
 	source.Exec(increment.change).SyncSays(target, 0, "9 updated", dbrig.ByLog()...)
 	source.Exec("USE mysql; TRUNCATE " + source.Name + ".t; ALTER TABLE " + source.Name + ".`目-a` TRUNCATE PARTITION p1")
-	source.SyncSays(target, 0, "14 deleted", "--by", "log")
+	source.SyncSays(target, 0, "14 deleted", "--by", "log", "--allow-mass-delete")
 }
 
 func TestSyncByLogRefusesAReplicaWithoutGTIDsThatLogsNothing(t *testing.T) {
