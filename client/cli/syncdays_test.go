@@ -17,8 +17,13 @@ type nights struct {
 }
 
 func newNights(t *testing.T) *nights {
-	n := &nights{t: t, dir: t.TempDir()}
-	var err error
+	// The random number in the name of t.TempDir can look like a date, as 2003151234 does. A leading zero prevents that.
+	dir, err := os.MkdirTemp("", "nights-0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { os.RemoveAll(dir) })
+	n := &nights{t: t, dir: dir}
 	if n.db, err = sql.Open("sqlite", n.dir+"/shop.db"); err != nil {
 		t.Fatal(err)
 	}
