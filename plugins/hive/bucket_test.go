@@ -56,7 +56,7 @@ func TestBucketsOfAStaticPartition(t *testing.T) {
 	source := w.lines("id int", "1", "2", "3")
 	w.move(source, w.side("t", params{"partition": "p=a"}))
 	w.query("ALTER TABLE t CLUSTERED BY (id) INTO 3 BUCKETS")
-	w.refused(w.try(source, w.side("t", params{"partition": "p=a"})), "other buckets")
+	w.refused(w.try(w.lines("id int", "4"), w.side("t", params{"partition": "p=a"})), "other buckets")
 	w.move(source, w.side("t", params{"partition": "p=a", "writeMode": "overwrite"}))
 	w.want(w.read("t", nil), "1|a", "2|a", "3|a")
 	if buckets := w.partitions("t")["p=a"].Storage.Buckets; buckets != 3 {

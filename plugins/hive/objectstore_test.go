@@ -39,7 +39,7 @@ func TestTablesOnAnObjectStore(t *testing.T) {
 			w.move(w.lines(idAndP, "3|b", "4|c", "9|d"), into("append"))
 			w.move(w.lines(idAndP, "5|c"), into("overwrite"), "--run-id", format)
 			w.refused(w.try(w.lines(idAndP, "7|e", "8|b"), into("nonConflict")), "the job needs an empty target")
-			w.move(w.lines("id int"), w.side(format+"_t", params{"partition": "p=d", "writeMode": "overwrite"}))
+			w.move(w.lines("id int"), w.side(format+"_t", params{"partition": "p=d", "writeMode": "overwrite"}), "--allow-mass-delete")
 			w.want(w.query("SELECT * FROM "+format+"_t"), "1|a/b c", "2|b", "3|b", "5|c")
 			w.want(w.counts(format+"_t"), "p=a%2Fb c:1", "p=b:2", "p=c:1", "p=d:0")
 			w.weft("verify", format).Want(t, 0)
@@ -109,7 +109,7 @@ func TestTablesOnAnObjectStore(t *testing.T) {
 		w.move(w.lines("id int", "2"), into("whole", "append", nil))
 		w.move(w.lines("id int", "3"), w.side("whole", nil))
 		w.want(w.query("SELECT * FROM whole"), "1", "2", "3")
-		w.move(w.lines("id int"), into("whole", "overwrite", nil))
+		w.move(w.lines("id int"), into("whole", "overwrite", nil), "--allow-mass-delete")
 		w.want(w.query("SELECT * FROM whole"))
 	})
 

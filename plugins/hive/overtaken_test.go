@@ -69,7 +69,7 @@ func TestOvertakenCommit(t *testing.T) {
 			to := w.side("t", overwrite.And(params{"partition": "p=a"}))
 			w.move(w.lines("id int", "1"), to)
 			monday := w.killed("monday", commitBegun, w.lines("id int", "2"), to)
-			w.move(w.lines("id int"), to, "--run-id", "tuesday")
+			w.move(w.lines("id int"), to, "--run-id", "tuesday", "--allow-mass-delete")
 			w.refused(w.Run(t, monday), "run tuesday has replaced the target since")
 			w.want(linesIn(t, w.folder("t")+"/p=a"))
 		},
