@@ -41,7 +41,9 @@ func TestMissingPartitionKeepsTheTarget(t *testing.T) {
 		load(way).Want(t, 0, "2 written")
 	}
 	w.query("ALTER TABLE days ADD PARTITION (dt = '2026-03-03')")
-	w.Weft(t, "copy", database+"/days", target+"0", "--replace", "--reader=partitionFilter=dt = '2026-03-03'").Want(t, 0, "0 written")
+	emptyDay := []string{"copy", database + "/days", target + "0", "--replace", "--reader=partitionFilter=dt = '2026-03-03'"}
+	w.Weft(t, emptyDay...).Want(t, 2, "E3030")
+	w.Weft(t, append(emptyDay, "--allow-mass-delete")...).Want(t, 0, "0 written")
 }
 
 func TestPartitionThatHasLostItsRowsIsRefused(t *testing.T) {

@@ -29,7 +29,7 @@ func TestWriteModes(t *testing.T) {
 		w.want(w.query("SELECT * FROM t"), "1|a", "2|b", "3|b", "5|c", "6|d")
 
 		w.move(w.lines(idAndP), into("overwrite"))
-		w.move(w.lines("id int"), w.side("t", params{"partition": "p=d", "writeMode": "overwrite"}))
+		w.move(w.lines("id int"), w.side("t", params{"partition": "p=d", "writeMode": "overwrite"}), "--allow-mass-delete")
 		w.want(w.query("SELECT * FROM t"), "1|a", "2|b", "3|b", "5|c")
 		w.want(w.counts("t"), "p=a:1", "p=b:2", "p=c:1", "p=d:0")
 	})

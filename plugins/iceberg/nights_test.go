@@ -21,7 +21,9 @@ func TestHintsOfAFilledTableAndAnEmptyDay(t *testing.T) {
 	tb.copyFrom(source, byPartitions, "--replace").Want(t, 0)
 	tb.copyFrom(empty, byPartitions, "--replace").Want(t, 0, "has replaced no partition", "--writer writeMode=overwrite")
 	tb.has(`[3,"a"]`, `[2,"b"]`)
-	tb.copyFrom(empty, "--writer=writeMode=overwrite", "--replace", "--partition=v=a").Want(t, 0)
+	emptyDay := []string{"--writer=writeMode=overwrite", "--replace", "--partition=v=a"}
+	tb.copyFrom(empty, emptyDay...).Want(t, 2, "E3030")
+	tb.copyFrom(empty, append(emptyDay, "--allow-mass-delete")...).Want(t, 0)
 	tb.has(`[2,"b"]`)
 }
 
