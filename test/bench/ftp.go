@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -49,8 +50,8 @@ func fileServerCases(ctx context.Context, p *place) (cases []testCase, _ error) 
 		if err != nil {
 			return nil, err
 		}
-		reader, err1 := fileServerEnd(s, copied)
-		writer, err2 := fileServerEnd(s, written)
+		reader, err1 := fileServerEnd(s, copied, nil)
+		writer, err2 := fileServerEnd(s, written, map[string]any{"writeMode": "overwrite"}) // weft asks before it appends a file again
 		if err := errors.Join(err1, err2); err != nil {
 			return nil, err
 		}
@@ -86,8 +87,9 @@ func (p *place) newMemoryFolder() (string, error) {
 }
 
 // fileServerEnd is a reader or a writer of text with tabs.
-func fileServerEnd(s *cluster.FileServer, path string) (string, error) {
+func fileServerEnd(s *cluster.FileServer, path string, more map[string]any) (string, error) {
 	settings := s.Settings(path)
+	maps.Copy(settings, more)
 	settings["fileType"], settings["fieldDelimiter"], settings["nullFormat"] = "text", "\t", `\N`
 	text, err := json.Marshal(map[string]any{"name": s.Plugin(), "parameter": settings})
 	return string(text), err

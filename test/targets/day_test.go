@@ -90,7 +90,12 @@ func playEmptyDay(p *play) {
 	p.night++
 	p.expectSource()
 	p.attempt(emptiedDay, p.home, p.command(p.night))
-	p.load(p.home, p.command(p.night, "--allow-mass-delete"))
+	if p.mode == syncedDay { // the flag is a part of the job of a sync, so it would need a new run id
+		p.accept(p.home, p.night, "delete")
+		p.load(p.home, p.command(p.night))
+	} else {
+		p.load(p.home, p.command(p.night, "--allow-mass-delete"))
+	}
 	p.night++ // a new day
 	p.expectSource()
 	p.load(p.home, p.command(p.night))

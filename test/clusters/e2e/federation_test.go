@@ -101,7 +101,7 @@ func TestFederatedSite(t *testing.T) {
 	call("run", export.File(t)).Want(t, errcode.ExitUsage, "/lake contains the mount point /lake/2025")
 	_, err = hive.Query(ctx, "ALTER TABLE loaded PARTITION (p = 'a') SET LOCATION 'viewfs://c1/user/elsewhere'")
 	check(err)
-	call("run", load.File(t)).Want(t, errcode.ExitFailed, "between the mount points /tables and /user")
+	call("run", load.File(t), "--run-id", "moved").Want(t, errcode.ExitFailed, "between the mount points /tables and /user")
 }
 
 // includeIn writes properties into a file of their own, which a site file includes.

@@ -81,6 +81,7 @@ func TestKilledAroundADivision(t *testing.T) {
 	job := rig.Job{Name: "copied", Reader: table.Reader(rig.Params{"where": slowLastDay}), Setting: rig.Params{"speed": rig.Params{"channel": 4}, "verify": "checksum"},
 		Writer: rig.Side{Name: "mysqlwriter", Parameter: rig.Params{"username": "test", "password": "test",
 			"connection": []any{rig.Params{"jdbcUrl": table.JDBC(), "table": []string{"copied"}}}}}}
+	job.Setting["consistency"] = "split" // by default, one connection reads a table whose where calls SLEEP
 	call := rig.Call{Args: []string{"run", job.File(t), "--run-id", "copied-" + table.Schema, "--state-dir", t.TempDir(), "-o", "json"}}
 	for _, kill := range []struct {
 		point string

@@ -45,12 +45,23 @@ const (
 func (s *site) submitHeld(t *testing.T, table *rig.Table, change func(*rig.Job)) *heldRun {
 	t.Helper()
 	job := table.Job(s.bucket.URI(heldTarget), 2, nil)
+	job.Reader = plainReader(t, table)
 	job.Setting = job.Setting.And(rig.Params{"speed": rig.Params{"channel": 2, "record": 1000}, "unitBytes": 300_000, "yarn": rig.Params{"slots": 1}})
 	if change != nil {
 		change(&job)
 	}
 	s.Hold(t)
 	return &heldRun{site: s, table: table, client: s.Start(t, s.call("submit", job.File(t), "--run-id", heldRunID, "-o", "json"))}
+}
+
+// plainReader logs in without the privilege PROCESS. With it, weft would see the open transactions of the other held runs.
+// If one of them began in the second in which the table was filled, one connection would read the whole table.
+func plainReader(t *testing.T, table *rig.Table) rig.Side {
+	t.Helper()
+	user := table.Schema + "p"
+	table.Exec(t, fmt.Sprintf("CREATE USER IF NOT EXISTS '%s'@'127.0.0.1' IDENTIFIED BY 'plain'", user),
+		fmt.Sprintf("GRANT SELECT ON %s.* TO '%s'@'127.0.0.1'", table.Schema, user))
+	return table.Reader(rig.Params{"username": user, "password": "plain"})
 }
 
 // startHeld submits a held run at a new site, and waits until it works.
