@@ -53,6 +53,7 @@ func TestAuditRepairsEditsOfTheTarget(t *testing.T) {
 		source.SyncSays(target, 0, "3 tables proved equal as of 20", "--by=log")
 		source.SyncSays(target, 0, "SUCCEEDED", dbrig.ByLog()...)
 		findsNoDrift(source, target)
+		dbrig.Says(t, []string{"mass-delete", "allow", source.URL(), target.URL(), "--table=empty"}, 0, "allowed") // its repair empties it
 		target.Exec("UPDATE t SET n = -1 WHERE id IN (1, 1000, 2500)", "DELETE FROM t WHERE id = 1001", "INSERT INTO t VALUES (-5, 0), (9000, 0)",
 			"INSERT INTO empty VALUES (1)", "UPDATE pairs SET v = '' WHERE k = 'b'", "UPDATE pairs SET day = '2026-03-05' WHERE v = 'x'")
 		source.Exec("UPDATE t SET n = 0 WHERE id = 7")

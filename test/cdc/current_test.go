@@ -16,17 +16,17 @@ func TestMergedHistoryHasTheCurrentRows(t *testing.T) {
 		folder, target := t.TempDir()+"/", dbrig.NewSQLite(t)
 		source.Exec("CREATE TABLE t (id int PRIMARY KEY, n int)", "INSERT INTO t VALUES "+dbrig.Numbers(5000), "CREATE TABLE idle (id int PRIMARY KEY, n int)")
 		capture := u.HistoryOf(source.URL(), folder, "--history=mergeable", "--format=parquet")
-		merge := func(code int, want string) {
+		merge := func(code int, want string, flags ...string) {
 			t.Helper()
-			u.Says(code, want, "copy", folder, target.URL(), "--current", "--replace")
+			u.Says(code, want, append([]string{"copy", folder, target.URL(), "--current", "--replace"}, flags...)...)
 		}
+		const rows = "SELECT * FROM t ORDER BY id"
 		night := func(change string, flags ...string) (file string) {
 			t.Helper()
 			old := dbrig.Must(filepath.Glob(folder + "t/*.parquet"))(t)
 			source.Exec(change)
 			capture(0, "SUCCEEDED", flags...)
 			merge(0, "2 succeeded")
-			const rows = "SELECT * FROM t ORDER BY id"
 			dbrig.Same(t, change, source.Rows(rows), target.Rows(rows))
 			for _, name := range dbrig.Must(filepath.Glob(folder + "t/*.parquet"))(t) {
 				if !slices.Contains(old, name) {
@@ -40,7 +40,11 @@ func TestMergedHistoryHasTheCurrentRows(t *testing.T) {
 		night("SELECT 1")
 		u.Says(4, "mixes the histories", "copy", folder+"**", target.URL()+"/both", "--current")
 		u.Says(4, "have no types", "copy", rig.File(t, "t.csv", "id,_op,_seq,_transaction\n1,copy,1,x\n"), target.URL()+"/text", "--current")
-		night("UPDATE t SET n = 0; DELETE FROM t WHERE id > 9; UPDATE t SET id = 10 WHERE id = 1")
+		source.Exec("UPDATE t SET n = 0; DELETE FROM t WHERE id > 9; UPDATE t SET id = 10 WHERE id = 1")
+		capture(0, "SUCCEEDED")
+		merge(1, "by only 9 rows")
+		merge(0, "2 succeeded", "--allow-mass-delete")
+		source.Equals(target, rows)
 		night("INSERT INTO idle VALUES (1, 1)")
 		file := night("TRUNCATE t; INSERT INTO t VALUES (2, 7), (3, 7)")
 		night("UPDATE t SET n = NULL WHERE id = 2")
