@@ -36,7 +36,7 @@ func TestProgramSurvivesRandomKills(t *testing.T) {
 	}
 
 	one := open(t, "kills", "one", `{"_id":1}`)
-	rig.New(t, nil, nil, &program).Weft(t, "copy", urlOf(one), urlOf(target), "--replace", "--state-dir", t.TempDir()).Want(t, 0)
+	rig.New(t, nil, nil, &program).Weft(t, "copy", urlOf(one), urlOf(target), "--replace", "--allow-mass-delete", "--state-dir", t.TempDir()).Want(t, 0)
 	if left := len(stored(t, target)); left != 1 {
 		t.Errorf("--replace has left %d documents", left)
 	}
