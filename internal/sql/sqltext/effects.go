@@ -21,6 +21,8 @@ var harmlessCalls = strings.Fields(`
 	length char_length len lower upper initcap trim ltrim rtrim btrim lpad rpad left right substr substring position instr strpos
 	concat concat_ws replace split_part regexp_replace regexp_substr translate format md5 to_char to_number to_date to_timestamp
 	now getdate age extract date date_part date_trunc date_add date_sub dateadd datediff date_format add_months year month day hour
+	curdate current_date current_timestamp sysdate utc_date utc_timestamp unix_timestamp from_unixtime str_to_date convert_tz
+	adddate subdate timestampadd timestampdiff to_days last_day
 	generate_series unnest array_length cardinality json_extract json_value jsonb_extract_path_text
 	json_arrayagg json_objectagg json_array json_object json_unquote json_build_object jsonb_build_object`)
 

@@ -7,6 +7,7 @@ func TestMayHaveEffects(t *testing.T) {
 		`SELECT g, SUM(a) AS "sum", avg(b)::numeric(10,2) FROM t WHERE x IN (1, 2) AND (y OR z) GROUP BY g`: false,
 		`WITH c(a) AS (SELECT 1) SELECT 'bill(1); insert', "update" FROM c -- nextval(`:                     false,
 		`SELECT (a + b) * (c - 1) FROM generate_series(1, 3) AS g(n)`:                                       false,
+		`at >= UNIX_TIMESTAMP(SUBDATE(CURDATE(), 1))`:                                                       false,
 		`SELECT bill(id) FROM t`:                                true,
 		`SELECT own.sum(a) FROM t`:                              true,
 		`SELECT "Bill" /* x */ (id) FROM t`:                     true,
