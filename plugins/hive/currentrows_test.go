@@ -158,12 +158,14 @@ func TestMergeRefusesAHistoryThatHasFailed(t *testing.T) {
 	}
 	w.want(w.query("SELECT dt FROM bad"), "1")
 
+	// The log still has the wrong date.
+	const asNull = "--reader=zeroDate=null"
 	w.change("UPDATE bad SET d = '2026-01-01'", "ALTER TABLE bad ADD n int DEFAULT 1") // the table starts again
-	w.history(day(3)).Want(t, 0)
+	w.history(day(3), asNull).Want(t, 0)
 	w.merge(day(3)).Want(t, 0)
 	w.wantSourceIn("bad", "dt = '3'")
 
 	w.change("SET STATEMENT binlog_format = 'STATEMENT' FOR UPDATE bad SET n = 2")
-	w.refused(w.history(day(4)), "has stopped at a gap")
+	w.refused(w.history(day(4), asNull), "has stopped at a gap")
 	w.refused(w.merge(day(4)), "1 of 3 tables failed: bad", "the history has stopped at a gap")
 }
