@@ -135,6 +135,7 @@ func TestFoldersOfTypedFiles(t *testing.T) {
 	if got := readAsJSON(t, files(dir, orc, day), settings{"errorLimit": settings{"record": 1}}); string(got) != `{"c0":"2024-02-29"}`+"\n" {
 		t.Errorf("dates with a format: %s", got)
 	}
+	source = files(fileWith(t, "2024-03-02\n"), structOf("string").columns())
 	run(t, source, files(dir, orc, settings{"column": []string{"other"}, "mixedSchemas": true}), nil).verified(t)
 	if r := run(t, files(dir, orc, settings{"column": []string{"*"}}), files(t.TempDir()), nil); !strings.Contains(r.output, "has no column") {
 		t.Errorf("files with different columns: %s", r.output)
