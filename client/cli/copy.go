@@ -33,8 +33,19 @@ type copyFlags struct {
 	dryRun, submit bool
 	limit          int64
 	errorLimit     string
-	// allowsMassDelete and takesOver are --allow-mass-delete and --take-over of weft copy. Those of weft sync are a part of the job.
+	// allowsMassDelete and takesOver are --allow-mass-delete and --take-over of weft copy. Those of weft sync are in CopyOptions.
 	allowsMassDelete, takesOver bool
+}
+
+// takeDecisions leaves --allow-mass-delete out of a job that runs once. So a refused run can go on with it under the same id.
+// A sync that is saved or repeats keeps the flag in its job.
+func (f *copyFlags) takeDecisions() {
+	load := &f.job.load
+	load.AllowMassDelete, load.TakeOver = f.allowsMassDelete, f.takesOver
+	setsEvery := slices.ContainsFunc(f.Setting, func(setting string) bool { return strings.HasPrefix(setting, "every=") })
+	if f.Mode == plugins.LoadSync && f.save == "" && f.Every == "" && !setsEvery {
+		load.AllowMassDelete, f.AllowMassDelete = f.AllowMassDelete, false
+	}
 }
 
 // runOnly are flags whose effect a saved job does not have.
@@ -252,6 +263,7 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 		ctx, cancel = context.WithTimeout(ctx, saveDeadline)
 		defer cancel()
 	}
+	f.takeDecisions()
 	defer e.pipes.close()
 	options, err := e.replacePipes(cmd, f)
 	if err != nil {
@@ -294,8 +306,6 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 		return err
 	}
 	load.Text, load.Argument = built.Text, f.argument()
-	load.AllowMassDelete = f.allowsMassDelete
-	load.TakeOver = f.takesOver
 	if f.save != "" {
 		if err := saveJob(f.save, built.Text); err != nil {
 			return err

@@ -70,6 +70,18 @@ func codeOfMassDelete(source string) int {
 	return 2
 }
 
+// A scheduler repeats its command with the same run id, so the hint of a refusal must work with that id.
+func TestRefusedSyncGoesOnUnderItsRunID(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	n.sync("/t", "t.csv").want(t, 0)
+	n.change("DELETE FROM t WHERE id > 10")
+	n.sync("/t", "t.csv", "--run-id=night").want(t, 2, "E3030", "--allow-mass-delete")
+	n.wantRows("t.csv", 2000)
+	n.sync("/t", "t.csv", "--run-id=night", "--allow-mass-delete").want(t, 0)
+	n.wantRows("t.csv", 10)
+}
+
 func TestSnapshotsInDatedFiles(t *testing.T) {
 	t.Parallel()
 	for target, source := range map[string]string{"dt=2026-03-0%d/": "/t", "out/t-2026030%d.csv": "/t", "2026/03/0%d/": ""} {
