@@ -153,9 +153,10 @@ func (e *env) readAESKey(ctx context.Context, file string) (string, error) {
 func importText(r *dataxweb.Report) string {
 	var b strings.Builder
 	outcomes := map[dataxweb.Outcome]int{}
-	var blocked, active int
+	var blocked, active, missed int
 	for _, j := range r.Jobs {
 		outcomes[j.Outcome]++
+		missed += j.MissedRuns
 		if j.IsActive {
 			active++
 		}
@@ -172,6 +173,9 @@ func importText(r *dataxweb.Report) string {
 		case dataxweb.Removed:
 			reasons = append(reasons, "you have removed or renamed its file, so weft has not written it again")
 		}
+		if j.MissedRuns > 1 {
+			reasons = append(reasons, fmt.Sprintf(`Continue starts %d runs, one for each missed time. A later "loadedUntil" leaves some out`, j.MissedRuns))
+		}
 		if len(j.NeedsPerson) == 0 && len(reasons) > 0 {
 			writeImportedJob(&b, "NOTE", j, reasons)
 		}
@@ -185,6 +189,7 @@ func importText(r *dataxweb.Report) string {
 	fmt.Fprintf(&b, "jobs         %d in all, %d for a person\n", len(r.Jobs), blocked)
 	fmt.Fprintf(&b, "files        %s\n", cmp.Or(strings.Join(counts, ", "), "none"))
 	fmt.Fprintf(&b, "connections  %d; weft connections test logs in to each\n", len(r.Connections))
+	fmt.Fprintf(&b, "runs         Continue would now start %s for missed times\n", phrase.Plural(missed, "run"))
 	if blocked > 0 {
 		b.WriteString("drafts       complete each file that ends with .draft, and remove that ending\n")
 	}

@@ -28,6 +28,7 @@ type Schedule struct {
 	Paused      bool              `json:"paused" doc:"The schedule begins paused."`
 	Submit      bool              `json:"submit" doc:"The job runs on the cluster."`
 	LoadedUntil string            `json:"loadedUntil" doc:"The time up to which another tool has loaded the job, such as 2026-03-01T02:00:00+08:00."`
+	SkipMissed  bool              `json:"skipMissed" doc:"A missed time gets its run only on its own day, and only if no later time has come."`
 	StillRunsIn string            `json:"stillRunsIn" doc:"The name of another tool that still runs the job. The server of a team then starts no run of it."`
 
 	checkTimes func(string) error // see Options

@@ -52,7 +52,12 @@ func parentsFirst(jobs []*translation) (ordered []*translation) {
 func (im *importer) takeParents(t *translation) {
 	t.times = t.parents[0].times
 	for _, parent := range t.parents {
+		if parent.isForeign && !parent.hasFile {
+			t.block(`it runs after job %d, which weft cannot run. Give it its own times in "at" and "zone", or let that job start it with weft run`, parent.id)
+			continue
+		}
 		t.schedule.After = append(t.schedule.After, parent.file)
+		t.schedule.SkipMissed = t.schedule.SkipMissed || parent.schedule.SkipMissed // it would wait for the days that its parent skips
 		if !parent.hasFile {
 			t.block("it runs after job %d, which needs a person. Import again when %s exists", parent.id, parent.file)
 		} else if parent.times != t.times {

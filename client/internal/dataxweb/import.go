@@ -61,6 +61,8 @@ type Job struct {
 	// NeedsPerson has the reasons why it must not run yet. Advice has what else a person should know.
 	NeedsPerson []string `json:"needs_person"`
 	Advice      []string `json:"advice"`
+	// MissedRuns is the number of runs that Continue would start at the time of the import.
+	MissedRuns int `json:"missed_runs"`
 	// IsActive says that DataX-Web still starts it, so its position is not final.
 	IsActive bool `json:"active_in_datax_web"`
 }
@@ -167,8 +169,11 @@ func (im *importer) importJob(ctx context.Context, t *translation) (err error) {
 		if t.isActive && im.mayDoubleRows(t, text) {
 			t.schedule.StillRunsIn = "DataX-Web"
 		}
+		missed := im.countMissedRuns(t)
 		job.File, job.Outcome, err = im.store(ctx, t, t.text())
-		t.hasFile = job.File == t.file
+		if t.hasFile = job.File == t.file; t.hasFile {
+			job.MissedRuns = missed
+		}
 	}
 	job.NeedsPerson, job.Advice = append([]string{}, t.blockers...), append([]string{}, t.advice...)
 	im.report.Jobs = append(im.report.Jobs, job)

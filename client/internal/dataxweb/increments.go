@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/jobfile/javaoptions"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
 // position says how far DataX-Web has come with a job, and where the job file has that value.
@@ -28,6 +30,10 @@ func (im *importer) takeIncrement(t *translation) {
 		im.takePartition(t)
 	default:
 		return
+	}
+	if kind := t.row.number("increment_type"); kind != byPartition && t.usesVariable("partition") && t.schedule.Params["partition"] == "" {
+		t.block(`DataX-Web fills in ${partition} only for an increment by partition, so it cannot run this job either: ` +
+			`add "partition": "dt=${yesterday}" or the like to "params"`)
 	}
 	if code := t.row.number("last_handle_code"); code != 0 && code != 200 {
 		t.advise("its last run in DataX-Web has failed, and weft loads those rows again: remove any that this run has left in the target")
@@ -59,9 +65,11 @@ func variablePattern(name string) string {
 	return `\$(?:\{` + name + `\}|` + name + `\b)`
 }
 
-func (t *translation) usesVariable(name string) (isUsed bool) {
+func (t *translation) usesVariable(name string) bool { return hasVariable(t.root, name) }
+
+func hasVariable(part *jsontree.Node, name string) (isUsed bool) {
 	use := regexp.MustCompile(variablePattern(name))
-	jsontree.Visit(t.root, jsontree.String, "", "", func(n *jsontree.Node, _, _ string) { isUsed = isUsed || use.MatchString(n.Text) })
+	jsontree.Visit(part, jsontree.String, "", "", func(n *jsontree.Node, _, _ string) { isUsed = isUsed || use.MatchString(n.Text) })
 	return isUsed
 }
 
@@ -84,7 +92,7 @@ func (im *importer) takeWindow(t *translation) {
 			hasStart, hasEnd = hasStart || strings.Contains(v.Value, startMark), hasEnd || strings.Contains(v.Value, endMark)
 		}
 	}
-	t.lacksEnd = hasStart && !hasEnd
+	t.hasWindow, t.lacksEnd = hasStart, hasStart && !hasEnd
 	if hasStart && t.isZoned && !strings.Contains(pattern, "d") {
 		t.block(`its times have the pattern %s without a day, so a run that is made up later would read other rows: add the day in "params"`, pattern)
 	}
@@ -131,9 +139,37 @@ func (im *importer) takePartition(t *translation) {
 }
 
 // continueAfterLastSuccess lets weft run the planned times that follow the last success in DataX-Web. That tool removes its
-// old logs. Without one, the times that follow the first import count.
+// old logs. Without one, the times that follow the first import count. A reader without the date returns the rows of today,
+// so its missed days are not made up.
 func (im *importer) continueAfterLastSuccess(t *translation) {
+	t.schedule.SkipMissed = !t.readsDate()
 	last := t.history.time("last_success", im.DatabaseZone)
 	known, _ := time.Parse(time.RFC3339, im.state.Jobs[t.key()].Position) // it is zero in the first import
 	t.setLoadedUntil(cmp.Or(last, known, im.Now).In(im.Zone))
+}
+
+// readsDate reports whether the reader uses a variable that stands for the planned time.
+func (t *translation) readsDate() bool {
+	for name, value := range t.schedule.Params {
+		isDate := strings.Contains(value, "${today:") || strings.Contains(value, "${now:")
+		if isDate && hasVariable(t.root.At("job.content[0].reader"), name) {
+			return true
+		}
+	}
+	return false
+}
+
+// countMissedRuns returns the number of runs that Continue would start now. It also reports the times that stay without one.
+func (im *importer) countMissedRuns(t *translation) int {
+	until, err := time.Parse(time.RFC3339, t.schedule.LoadedUntil)
+	s := scheduler.Schedule{At: t.times, Zone: im.Zone.String(), LoadedUntil: until, SkipMissed: t.schedule.SkipMissed}
+	if err != nil || s.Parse() != nil { // it has no position in time, or needs a person
+		return 0
+	}
+	runs, skipped := s.Missed(t.hasWindow, im.Now)
+	if skipped > 0 {
+		t.advise("it has missed %s since %s. weft makes up no earlier day, as in DataX-Web, because that day would get the rows of today",
+			phrase.Plural(skipped, "start"), until.Format(time.DateOnly))
+	}
+	return runs
 }

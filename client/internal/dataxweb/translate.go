@@ -30,6 +30,10 @@ type translation struct {
 	lacksEnd bool
 	// lacksValues says that its increment could not be translated.
 	lacksValues bool
+	// hasWindow says that an increment by time uses its start.
+	hasWindow bool
+	// isForeign says that the job is a script or a Java handler, so no import gives it a file.
+	isForeign bool
 	// isZoned says that the job writes a time as text, which must be in the zone of DataX-Web.
 	isZoned bool
 
@@ -52,6 +56,7 @@ type fileSchedule struct {
 	After       []string          `json:"after,omitempty"`
 	Params      map[string]string `json:"params,omitempty"`
 	LoadedUntil string            `json:"loadedUntil,omitempty"`
+	SkipMissed  bool              `json:"skipMissed,omitempty"`
 	StillRunsIn string            `json:"stillRunsIn,omitempty"`
 	Paused      bool              `json:"paused"`
 }
@@ -84,10 +89,12 @@ func (t *translation) findActivity() {
 // translate builds the text of the job, except for its schedule.
 func (im *importer) translate(t *translation) {
 	if kind := t.row["glue_type"]; kind != "BEAN" {
+		t.isForeign = true
 		t.block("it is a script of the type %s, and weft runs no scripts: give it to cron or another scheduler", kind)
 		return
 	}
 	if handler := strings.TrimSpace(t.row["executor_handler"]); handler != "executorJobHandler" {
+		t.isForeign = true
 		t.block("it calls the Java handler %q, and not DataX", handler)
 		return
 	}

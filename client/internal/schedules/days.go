@@ -26,7 +26,9 @@ func (o *Options) loadOptions(planned time.Time) jobload.Options {
 // in the zone that decides about its day.
 func checkDays(env *operation.Env, s *Schedule, file string, o Options, next func(time.Time) time.Time) error {
 	first := next(time.Now())
-	if j, err := jobload.LoadScheduled(env, file, o.loadOptions(first)); err == nil && j.UsesPreviousStart && s.Scheduler != Server {
+	j, err := jobload.LoadScheduled(env, file, o.loadOptions(first))
+	hasWindow := err == nil && j.UsesPreviousStart
+	if hasWindow && s.Scheduler != Server {
 		return apierror.Usage("schedule "+file, "add --for server, or make the job incremental", "it has ${previousStart}, which only the server of a team knows")
 	}
 	if err := refuseFixedDate(env, file, o.loadOptions(first)); err != nil {
@@ -36,7 +38,7 @@ func checkDays(env *operation.Env, s *Schedule, file string, o Options, next fun
 	before := appendsOf(env, file, o.loadOptions(first))
 	after := appendsOf(env, file, o.loadOptions(next(second)))
 	for rule, load := range appendsOfDate(env, file, o.loadOptions(second)) {
-		if load == before[rule] || load == after[rule] {
+		if !hasWindow && (load == before[rule] || load == after[rule]) { // two equal windows are empty, or else the ledger refuses one
 			return apierror.Usage("schedule "+file, "start it once for each date, let it replace or upsert its rows, or make it incremental",
 				"the job appends the rows of a date, and two starts have the same date, so these rows would be doubled")
 		}

@@ -132,3 +132,24 @@ func TestImportMarksActiveJobsThatCouldDoubleRows(t *testing.T) {
 	w.db.Exec("UPDATE job_info SET trigger_status = 1 WHERE id = 5")
 	wantMarked(5, 6)
 }
+
+func TestImportMakesUpOnlyTheDaysThatAReaderCanSelect(t *testing.T) {
+	w := newDataXWeb(t)
+	byPartition := func(child any) columns {
+		return columns{"job_cron": "0 0 0 * * ?", "increment_type": 3, "partition_info": "dt,-1,yyyyMMdd", "child_jobid": child}
+	}
+	const ofDay, clearDay = "concat('dt=', date_format(ts, '%Y%m%d')) = '${partition}'", "delete from @table where dt = '${partition}'"
+	w.add(1, wizardJob{where: ofDay, preSQL: clearDay}, byPartition(""))
+	w.add(2, wizardJob{where: "date(ts) = curdate() - interval 1 day", preSQL: clearDay}, byPartition(3))
+	w.add(3, wizardJob{where: ofDay, preSQL: clearDay}, byPartition(""))
+	w.db.Exec("UPDATE job_info SET trigger_status = 0 WHERE id = 3",
+		"INSERT INTO job_log (job_id, trigger_time, trigger_code, handle_code) SELECT id, '2026-03-01 00:00:01', 200, 200 FROM job_info")
+	report := w.importAll()
+	for id, j := range report {
+		skips := strings.Contains(w.read(j.File), `"skipMissed": true`)
+		if skips != (id > 1) || skips != (j.MissedRuns == 1) || skips != strings.Contains(strings.Join(j.Advice, ""), "makes up no earlier day") {
+			t.Errorf("job %d: %+v\n%s", id, j, w.read(j.File))
+		}
+	}
+	w.Says(0, "runs, one for each missed time", w.command(aesKey)...)
+}

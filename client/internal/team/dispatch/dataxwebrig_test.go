@@ -139,7 +139,7 @@ func (w *dataXWeb) addJobsForPeople(first int) map[int]string {
 		row    columns
 	}{
 		{"GLUE_SHELL", wizardJob{}, columns{"glue_type": "GLUE_SHELL", "job_json": "", "child_jobid": first + 1}},
-		{fmt.Sprint("after job ", first), wizardJob{}, columns{"trigger_status": 0}},
+		{fmt.Sprintf("after job %d, which weft cannot run", first), wizardJob{}, columns{"trigger_status": 0}},
 		{"lead back", wizardJob{}, columns{"trigger_status": 0, "child_jobid": first + 3}},
 		{"lead back", wizardJob{}, columns{"trigger_status": 0, "child_jobid": first + 2}},
 		{"GLUE_PYTHON", wizardJob{}, columns{"glue_type": "GLUE_PYTHON"}},
@@ -150,6 +150,7 @@ func (w *dataXWeb) addJobsForPeople(first int) map[int]string {
 		{"SHARDING_BROADCAST", wizardJob{}, columns{"executor_route_strategy": "SHARDING_BROADCAST"}},
 		{"HADOOP_USER_NAME", wizardJob{}, columns{"jvm_param": "-Xmx2G -DHADOOP_USER_NAME=hive"}},
 		{"has no value", wizardJob{where: "ts > ${other}"}, nil},
+		{"cannot run this job either", wizardJob{where: timeRange + " and dt = '${partition}'"}, byTime("yyyy-MM-dd", "2026-03-23 02:00:00")},
 		{"without a day", wizardJob{where: timeRange}, byTime("HH:mm:ss", "2026-03-23 02:00:00")},
 		{"but not the end", wizardJob{where: "ts >= ${lastTime}"}, byTime("yyyy-MM-dd", "2026-03-23 02:00:00")},
 		{"only further ANDs", wizardJob{where: idRange + " or ts is null"}, byID(5)},

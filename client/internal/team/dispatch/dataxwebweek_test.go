@@ -202,20 +202,14 @@ func newWeek(t *testing.T) *week {
 // The ledger refuses a date that a job has appended already. Several windows of one day are no such case.
 func TestImportedJobsRunEachHour(t *testing.T) {
 	w := newWeek(t)
-	hourly := []int{3, 4, 5}
+	hourly := []int{3, 4, 5, 6} // the times of job 6 are days, so most of its windows are empty
 	for _, id := range hourly {
 		row := columns{"job_cron": "0 0 * * * ?", "trigger_status": 0}
 		maps.Copy(row, kindOf(id).row)
 		w.add(id, kindOf(id).wizardJob, row)
 		w.data.Exec(fmt.Sprintf("CREATE TABLE t%d (id int, ts datetime)", id))
 	}
-	coarse := byTime("yyyy-MM-dd", firstStart)
-	coarse["job_cron"] = "0 0 * * * ?"
-	w.add(6, wizardJob{where: timeRange}, coarse)
 	report := w.importAll()
-	if got := report[6].NeedsPerson; len(got) != 1 || !strings.HasPrefix(got[0], "the job appends the rows of a date") {
-		t.Errorf("an hourly job whose times are days: %q", got)
-	}
 	w.passTime(march(22, 21))
 	w.startServer()
 	defer func() { w.stop() }()

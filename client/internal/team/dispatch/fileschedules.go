@@ -93,7 +93,7 @@ func readFileSchedule(root *os.Root, file string, before fileSchedule, now time.
 	read.isMentioned = err != nil && jobfile.MentionsSchedule(text)
 	if s.HasStarts() {
 		read.schedule = &scheduler.Schedule{At: s.At, Zone: s.Zone, After: s.After, Paused: s.Paused, Submit: s.Submit, InFile: true,
-			LoadedUntil: s.LoadedUntilTime(), StillRunsIn: s.StillRunsIn}
+			LoadedUntil: s.LoadedUntilTime(), SkipMissed: s.SkipMissed, StillRunsIn: s.StillRunsIn}
 	}
 	return read
 }

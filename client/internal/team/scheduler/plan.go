@@ -116,7 +116,7 @@ func (m *Machine) plan(j *Job, now time.Time) {
 		planned := j.Next
 		j.Next = s.Next(planned)
 		id := j.runID(planned)
-		if j.IgnoresDate && !j.Next.After(now) || j.find(id) != nil {
+		if j.IgnoresDate && !j.Next.After(now) || s.skips(planned, now) || j.find(id) != nil {
 			continue
 		}
 		r := &Run{ID: id, Kind: Scheduled, State: Waiting, Planned: planned, Previous: j.PlannedUntil, OnCluster: s.Submit, Due: now, Changed: now}

@@ -96,5 +96,5 @@ func (r *resolver) waitsFor(s *Schedule, file string, isSeen map[string]bool) bo
 func (s *Schedule) isSameAs(other *Schedule) bool {
 	return other != nil && other.InFile && s.At == other.At && s.Zone == other.Zone && slices.Equal(s.After, other.After) &&
 		s.HasTimesOfParent == other.HasTimesOfParent && s.Paused == other.Paused && s.Submit == other.Submit &&
-		s.LoadedUntil.Equal(other.LoadedUntil) && s.StillRunsIn == other.StillRunsIn
+		s.LoadedUntil.Equal(other.LoadedUntil) && s.SkipMissed == other.SkipMissed && s.StillRunsIn == other.StillRunsIn
 }

@@ -38,6 +38,8 @@ type Schedule struct {
 	RunName string `json:"run_name,omitempty"`
 	// LoadedUntil is the time up to which somebody else has loaded the job; zero if that is unknown. Each later time gets its run.
 	LoadedUntil time.Time `json:"loaded_until,omitzero"`
+	// SkipMissed is set for a job whose rows do not depend on its date. A late run would put today's rows into an old day.
+	SkipMissed bool `json:"skip_missed,omitempty"`
 	// StillRunsIn names another tool that still runs the job. The schedule then stays paused.
 	StillRunsIn string `json:"still_runs_in,omitempty"`
 	// Earlier is the schedule that this one has replaced. A server that was down has not seen it.

@@ -56,7 +56,7 @@ func (m *Machine) planWindow(j *Job, now time.Time) {
 	}
 	j.Next = s.Next(planned)
 	id := j.runID(planned)
-	if j.find(id) != nil || !planned.After(j.PlannedUntil) { // the next window has this time
+	if j.find(id) != nil || s.skips(planned, now) || !planned.After(j.PlannedUntil) { // the next window has this time
 		return
 	}
 	j.Runs = append(j.Runs, &Run{ID: id, Kind: Scheduled, State: Waiting, Planned: planned, Previous: j.PlannedUntil, OnCluster: s.Submit,
