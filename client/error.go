@@ -24,9 +24,16 @@ type Error struct {
 	Diagnostics []Diagnostic
 	// Checks are set if the checks before a submission have failed.
 	Checks []CheckResult
+	// Facts say as data what is known about the cause, as those of a Result do.
+	Facts Facts
+	// IsTranslated says that a page of weft ui has written Message and Hint in the language of its user.
+	IsTranslated bool
 
 	cause error
 }
+
+// Facts are described in docs/reference/output.md, under the key facts.
+type Facts = job.Facts
 
 // Retry tells a scheduler what the same call would achieve after a failure. An Error and a Result have it.
 type Retry = job.Retry
@@ -65,5 +72,5 @@ func end(op *operation.Op, err *error) {
 
 func publicError(v apierror.Error) Error {
 	return Error{Code: v.Code, ExitCode: v.ExitCode, Retry: v.Retry, Message: v.Message, Notes: v.Notes, Hint: v.Hint,
-		Advice: v.Advice, Diagnostics: v.Diagnostics, Checks: v.Checks, cause: v.Cause}
+		Advice: v.Advice, Diagnostics: v.Diagnostics, Checks: v.Checks, Facts: v.Facts, IsTranslated: v.IsTranslated, cause: v.Cause}
 }

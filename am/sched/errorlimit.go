@@ -113,17 +113,25 @@ func (m *Machine) Dirty() (map[plugins.RowCode]int64, string) {
 // DiscardedDirty returns the dirty files of the units that were discarded when the run stopped.
 func (m *Machine) DiscardedDirty() []job.DirtyFile { return m.discarded }
 
-// String returns the five most frequent codes: "; overflow 3, null 1; for example ...".
+// frequentCodes returns up to five codes, the most frequent first.
+func (r *reasons) frequentCodes() (frequent []string) {
+	codes := slices.SortedFunc(maps.Keys(r.codes), func(a, b plugins.RowCode) int {
+		return cmp.Or(cmp.Compare(r.codes[b], r.codes[a]), cmp.Compare(a, b))
+	})
+	for _, code := range codes[:min(len(codes), 5)] {
+		frequent = append(frequent, string(code))
+	}
+	return frequent
+}
+
+// String returns the most frequent codes: "; overflow 3, null 1; for example ...".
 func (r *reasons) String() string {
 	if len(r.codes) == 0 {
 		return ""
 	}
-	codes := slices.SortedFunc(maps.Keys(r.codes), func(a, b plugins.RowCode) int {
-		return cmp.Or(cmp.Compare(r.codes[b], r.codes[a]), cmp.Compare(a, b))
-	})
 	var parts []string
-	for _, code := range codes[:min(len(codes), 5)] {
-		parts = append(parts, fmt.Sprintf("%s %d", code, r.codes[code]))
+	for _, code := range r.frequentCodes() {
+		parts = append(parts, fmt.Sprintf("%s %d", code, r.codes[plugins.RowCode(code)]))
 	}
 	return "; " + strings.Join(parts, ", ") + r.example()
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -296,7 +297,7 @@ func (m *Machine) finish(f Finish) {
 		all := m.reasons()
 		f.Failure.Excess, f.Failure.Example = f.Failure.Cause, all.example()
 		f.Failure.Cause += all.String()
-		f.Failure.Facts.Constraint = all.sample.constraint
+		f.Failure.Facts.DirtyCodes, f.Failure.Facts.Constraint = strings.Join(all.frequentCodes(), ", "), all.sample.constraint
 	}
 	for _, s := range slices.Collect(maps.Values(m.moving)) {
 		m.endAttempt(s)

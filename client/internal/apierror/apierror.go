@@ -18,15 +18,17 @@ import (
 
 // Error is an error as a caller of package client sees it. Its fields are those of client.Error.
 type Error struct {
-	Code        string
-	ExitCode    int
-	Retry       job.Retry
-	Message     string
-	Notes       []string
-	Hint        string
-	Advice      plugins.Advice
-	Diagnostics []diag.Diagnostic
-	Checks      []backend.CheckResult
+	Code         string
+	ExitCode     int
+	Retry        job.Retry
+	Message      string
+	Notes        []string
+	Hint         string
+	Advice       plugins.Advice
+	Diagnostics  []diag.Diagnostic
+	Checks       []backend.CheckResult
+	Facts        job.Facts
+	IsTranslated bool
 
 	Cause error
 }
@@ -55,6 +57,7 @@ func From(err error, mask *secretmask.Masker) error {
 	}
 	r := errcode.ReportOf(err)
 	e := &Error{Code: r.Code, ExitCode: r.Exit, Retry: errcode.RetryOf(err), Message: mask.Text(r.Message), Cause: err}
+	e.Facts = job.FactsOf(err).Brief().Masked(mask.Text)
 	if mistakes, ok := errors.AsType[*backend.DiagnosticsError](err); ok {
 		e.Code, e.ExitCode, e.Diagnostics = mistakes.First().Code, errcode.ExitUsage, mistakes.List
 		e.Retry = job.RetryCannotHelp

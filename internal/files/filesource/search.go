@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -120,7 +121,7 @@ func (s Search) Files(ctx context.Context) (*FileList, error) {
 			}
 		})
 		if err = ClassedSource(op, err); plugins.ReasonOf(err) == plugins.ReasonNotFound {
-			return nil, lateError{err}
+			return nil, lateError{err, name}
 		} else if err != nil {
 			return nil, err
 		}
@@ -161,12 +162,23 @@ func (s Search) awaitNeighbours(ctx context.Context, list *FileList) error {
 }
 
 // lateError is the error of a search whose files, folder or markers are not there.
-type lateError struct{ error }
+type lateError struct {
+	error
+	pattern string // as the job has it, without the server
+}
 
 func (e lateError) Unwrap() error { return e.error }
 
 // IsLate tells job.ObstacleOf that the files may still come.
 func (lateError) IsLate() bool { return true }
+
+// MissingFile gives job.FactsOf the pattern that selects nothing. It is empty if the files are there, but not finished.
+func (e lateError) MissingFile() string {
+	if errors.Is(e.error, ErrNoFiles) || errors.Is(e.error, fs.ErrNotExist) {
+		return e.pattern
+	}
+	return ""
+}
 
 // SubjectFiles is the Subject of the finding that Search.Check makes of a lateError.
 const SubjectFiles = "files of the source"

@@ -23,12 +23,16 @@ type Facts struct {
 	// MissingTable names a table that this side lacks. MissingColumns names columns, with commas between them. Neither has values of rows.
 	MissingTable   string `json:"missing_table,omitempty"`
 	MissingColumns string `json:"missing_columns,omitempty"`
+	// MissingFile is a path or a pattern of the job that selects no file of the source.
+	MissingFile string `json:"missing_file,omitempty"`
 	// Connection is the error of a connection that could not be made, without the steps that needed it.
 	Connection string `json:"connection,omitempty"`
 	// IsAboutPassword tells a refused password from other logins, such as those with a key or a ticket.
 	IsAboutPassword bool `json:"password,omitempty"`
 	// Limit is the error limit that the dirty rows have exceeded.
 	Limit LimitKind `json:"limit,omitempty"`
+	// DirtyCodes are the codes of those rows, the most frequent first, with commas between them.
+	DirtyCodes string `json:"dirty_codes,omitempty"`
 	// Constraint is the name of the constraint that has refused the dirty row which the cause shows.
 	Constraint string `json:"constraint,omitempty"`
 	// IsOvertaken says that a later run has moved the position of the job.
@@ -43,6 +47,8 @@ type Facts struct {
 	HasLoadedOthers bool `json:"loaded_others,omitempty"`
 	// Obstacle decides whether a retry can help, if it is set.
 	Obstacle Obstacle `json:"obstacle,omitempty"`
+	// Refusal says why the job has not started, if its code does not.
+	Refusal Refusal `json:"refusal,omitempty"`
 	// Question is what weft accept can answer. A run that has succeeded with a warning may have one too.
 	Question *question.Question `json:"question,omitempty"`
 }
@@ -89,7 +95,10 @@ func FactsOf(err error) (f Facts) {
 	f.IsAboutKeptRows = changelog.IsAboutKeptRows(err)
 	f.IsLinked = errors.Is(err, ErrLinked)
 	f.BadFile = fault.BadFile(err)
-	f.Obstacle = ObstacleOf(err)
+	if missing, ok := errors.AsType[missingFile](err); ok {
+		f.MissingFile = missing.MissingFile()
+	}
+	f.Obstacle, f.Refusal = ObstacleOf(err), RefusalOf(err)
 	if q := question.Of(err); q != nil {
 		shown := *q
 		if q.Kind == question.UnfinishedRun { // a writer names the run of its table
@@ -100,10 +109,24 @@ func FactsOf(err error) (f Facts) {
 	return f
 }
 
+// missingFile is an error of a reader of files. Those readers cannot import this package.
+type missingFile interface {
+	error
+	MissingFile() string
+}
+
+// Brief returns the facts with only the kind of their question, for a place from which nobody can answer it.
+func (f Facts) Brief() Facts {
+	if f.Question != nil {
+		f.Question = &question.Question{Kind: f.Question.Kind}
+	}
+	return f
+}
+
 // Masked returns the facts without secrets.
 func (f Facts) Masked(mask func(string) string) Facts {
 	f.Connection, f.Constraint, f.BadFile = mask(f.Connection), mask(f.Constraint), mask(f.BadFile)
-	f.MissingTable, f.MissingColumns = mask(f.MissingTable), mask(f.MissingColumns)
+	f.MissingTable, f.MissingColumns, f.MissingFile = mask(f.MissingTable), mask(f.MissingColumns), mask(f.MissingFile)
 	return f
 }
 
