@@ -8,19 +8,19 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/ui/page"
 )
 
-// namedCause is the cause of a failure as each role may read it. It has only fixed words and the names of tables, columns and
-// constraints. No part of it comes from a message, because servers quote rows.
+// namedCause is the cause of a failure as each role may read it. Its texts have only fixed words, the names of tables, columns and
+// constraints, and the paths of the job. No part of them comes from a message, because servers quote rows.
 type namedCause struct {
-	// kind is runFailure.Kind.
-	kind, code string
-	side       fault.Side
+	code string
+	// kind is runFailure.Kind if that says more than the code.
+	kind string
 	// table is the table that has failed, or whose columns are missing. otherTables counts the further failed ones.
 	table       string
 	otherTables int
-
-	missingTable, missingColumns, constraint string
+	facts       job.Facts
 }
 
 // causeOfResult describes a run that has failed. from and to may be empty.
@@ -39,44 +39,130 @@ func causeOfRound(r *job.RoundEnd, from, to client.Endpoint) namedCause {
 	return causeOfTable(client.TableResult{Table: r.Table, Reason: r.Reason, Hint: r.Hint, Advice: r.Advice, Facts: r.Facts}, from, to)
 }
 
+// causeOfProblem describes a refused request.
+func causeOfProblem(p *client.Error) namedCause { return namedCause{code: p.Code, facts: p.Facts} }
+
 func causeOfTable(t client.TableResult, from, to client.Endpoint) namedCause {
 	facts := t.Facts // Failure would read the words of an old run
-	cause := namedCause{kind: causeKind(t), code: errcode.OfReason(t.Reason), side: facts.Side, table: t.Table,
-		missingTable: facts.MissingTable, missingColumns: facts.MissingColumns, constraint: facts.Constraint}
 	isSource := from.Host != "" && strings.Contains(facts.Connection, from.Host)
 	isTarget := to.Host != "" && strings.Contains(facts.Connection, to.Host)
-	if cause.side == "" && isSource != isTarget {
-		cause.side = map[bool]fault.Side{true: fault.Source, false: fault.Target}[isSource]
+	if facts.Side == "" && isSource != isTarget {
+		facts.Side = map[bool]fault.Side{true: fault.Source, false: fault.Target}[isSource]
 	}
-	if cause.missingColumns != "" {
-		cause.table = cmp.Or(cause.table, map[fault.Side]string{fault.Source: from.ShownObject(), fault.Target: to.ShownObject()}[cause.side])
+	cause := namedCause{code: errcode.OfReason(t.Reason), table: t.Table, facts: facts}
+	if kind := causeKind(t); kind != causeKinds[t.Reason.General()] {
+		cause.kind = kind
+	}
+	if facts.MissingColumns != "" {
+		cause.table = cmp.Or(cause.table, map[fault.Side]string{fault.Source: from.ShownObject(), fault.Target: to.ShownObject()}[facts.Side])
 	}
 	return cause
 }
 
 // causeText says a cause in the user's language.
 func (c *call) causeText(cause namedCause) string {
-	side, table := string(cause.side), cause.table
-	text := errcode.MeaningOf(cause.code)
-	switch {
-	case side != "" && cause.missingColumns != "":
-		text, side = c.text("named.columns."+side, cause.missingColumns), ""
-	case side != "" && cause.missingTable != "":
-		text, side = c.text("named.table."+side, cause.missingTable), ""
-	case cause.kind != "":
-		text = c.text("cause." + cause.kind)
+	text := c.missingText(cause)
+	if text == "" {
+		text = c.kindText(cause)
+		if side := cause.facts.Side; side != "" {
+			text = c.text("named.at."+string(side), text)
+		}
 	}
-	if side != "" {
-		text = c.text("named.at."+side, text)
+	if cause.facts.Constraint != "" {
+		text = c.text("named.constraint", text, cause.facts.Constraint)
 	}
-	if cause.constraint != "" {
-		text = c.text("named.constraint", text, cause.constraint)
-	}
-	if table != "" {
-		text = c.text("named.ofTable", table, text)
+	if cause.table != "" {
+		text = c.text("named.ofTable", cause.table, text)
 	}
 	if cause.otherTables > 0 {
 		text = c.text("named.others", cause.otherTables, text)
 	}
 	return text
+}
+
+// missingText names what the source or the target lacks; "" if the facts have no such thing.
+func (c *call) missingText(cause namedCause) string {
+	switch facts, side := cause.facts, string(cause.facts.Side); {
+	case facts.MissingFile != "":
+		return c.text("named.file", facts.MissingFile)
+	case side == "":
+	case facts.MissingColumns != "":
+		return c.text("named.columns."+side, facts.MissingColumns)
+	case facts.MissingTable != "":
+		return c.text("named.table."+side, facts.MissingTable)
+	case facts.Connection != "" && cause.code == errcode.NotFound:
+		return c.text("named.database." + side)
+	}
+	return ""
+}
+
+// kindText says what has happened, by the fact that says most, or else by the code.
+func (c *call) kindText(cause namedCause) string {
+	switch facts := cause.facts; {
+	case facts.Refusal != "":
+		return c.text("refusal." + string(facts.Refusal))
+	case facts.DirtyCodes != "":
+		text, joint := c.text("cause.dirty"), "named.dirty"
+		for code := range strings.SplitSeq(facts.DirtyCodes, ", ") {
+			if key := "dirty.code." + code; c.text(key) != key { // a plugin may have a code of its own
+				text, joint = c.text(joint, text, c.text(key)), "named.and"
+			}
+		}
+		return text
+	case cause.kind != "":
+		return c.text("cause." + cause.kind)
+	case facts.Obstacle == job.NewerLoad:
+		return c.text("cause.newerLoad")
+	case facts.Question != nil:
+		return strings.TrimRight(c.text("question."+string(facts.Question.Kind)), ".。")
+	case facts.Obstacle == job.LateSource:
+		return c.text("cause.late")
+	}
+	return c.text("cause." + page.CauseOf(cause.code).Kind)
+}
+
+// stepText says what an operator can do about a cause.
+func (c *call) stepText(cause namedCause) string {
+	step := page.CauseOf(cause.code).Step
+	switch facts := cause.facts; {
+	case facts.Refusal != "":
+		return c.text("refusal." + string(facts.Refusal) + ".step")
+	case facts.Obstacle == job.NewerLoad:
+		step = "none"
+	case facts.Obstacle == job.LateSource && facts.MissingFile == "":
+		step = "later"
+	case cause.code == errcode.ErrorLimit || cause.code == errcode.Unfinished: // an operator needs no answer to their questions
+	case facts.Question != nil || cause.kind != "":
+		step = "decide"
+	}
+	return c.text("step." + step)
+}
+
+// explanation stands beside the message of a failure, or in its place.
+type explanation struct {
+	// Named is the cause for a user who sees no values, or whose language is not that of the message.
+	Named string
+	// Step is set for a user who sees no values.
+	Step string
+}
+
+func (c *call) explanationOf(cause namedCause) (e explanation) {
+	if !c.seesValues() {
+		e.Step = c.stepText(cause)
+	}
+	if !c.seesValues() || c.lang != page.English {
+		e.Named = c.causeText(cause)
+	}
+	return e
+}
+
+// explainedText is an explanation and the message in one text, which may have several lines.
+func (c *call) explainedText(cause namedCause, message string) string {
+	switch e := c.explanationOf(cause); {
+	case e.Step != "":
+		return c.text("named.withStep", e.Named, e.Step)
+	case e.Named != "" && !c.isAPI():
+		return c.text("named.original", e.Named, message)
+	}
+	return message
 }

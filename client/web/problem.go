@@ -6,6 +6,8 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/ui/page"
 )
 
 // statusError is an error with its own HTTP status.
@@ -29,6 +31,17 @@ func (c *call) refusal(status int, message, hint string, args ...any) error {
 	return &statusError{status, problem}
 }
 
+// inWords returns an error of the scheduler as an argument of a text.
+func (c *call) inWords(err error) string {
+	switch refusal := job.RefusalOf(err); {
+	case c.lang == page.English:
+		return err.Error()
+	case refusal != "":
+		return c.text("refusal." + string(refusal))
+	}
+	return c.text("named.original", c.text("named.unexplained"), err.Error())
+}
+
 // problemOf returns any error without secrets, for the template "problem". It returns nil for nil.
 func (s *Server) problemOf(err error) *client.Error {
 	if err == nil {
@@ -38,7 +51,8 @@ func (s *Server) problemOf(err error) *client.Error {
 		return problem
 	}
 	r := errcode.ReportOf(err)
-	return &client.Error{Code: r.Code, ExitCode: r.Exit, Message: s.mask.Text(r.Message), Hint: s.mask.Text(r.Hint)}
+	return &client.Error{Code: r.Code, ExitCode: r.Exit, Message: s.mask.Text(r.Message), Hint: s.mask.Text(r.Hint),
+		Facts: job.FactsOf(err).Brief().Masked(s.mask.Text)}
 }
 
 // statusOf returns the HTTP status of an error.

@@ -11,7 +11,6 @@ import (
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/team/accounts"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
-	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // The roles of the routes. Without a team, the only user is an editor.
@@ -67,14 +66,19 @@ func (c *call) needEditorUnlessEqual(input, allowed any) error {
 	return c.need(editors)
 }
 
-// problemOf gives a user who sees no values only the meaning of an error's code, because servers quote rows.
+// problemOf gives a user who sees no values only what the code and the facts of an error say, because servers quote rows.
 func (c *call) problemOf(err error) *client.Error {
 	problem := c.Server.problemOf(err)
-	if _, isOwn := errors.AsType[*statusError](err); isOwn || problem == nil || c.seesValues() {
+	if _, isOwn := errors.AsType[*statusError](err); isOwn {
+		problem.IsTranslated = true
 		return problem
 	}
-	return &client.Error{Code: problem.Code, ExitCode: problem.ExitCode, Retry: problem.Retry,
-		Message: errcode.MeaningOf(problem.Code), Hint: c.text("team.hidden")}
+	if problem == nil || c.seesValues() {
+		return problem
+	}
+	cause := causeOfProblem(problem)
+	return &client.Error{Code: problem.Code, ExitCode: problem.ExitCode, Retry: problem.Retry, IsTranslated: true,
+		Message: c.text("named.sentence", c.causeText(cause)), Hint: c.stepText(cause), Notes: []string{c.text("team.hidden")}}
 }
 
 // forUser returns the state of a run as the user may see it. No search for quotes finds all values in the message of a server.

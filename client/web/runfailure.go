@@ -31,8 +31,7 @@ type runFailure struct {
 	// With many tables, these are of the first Table with the most frequent cause, and Summary names all failed ones.
 	Code, Cause, Hint string
 	Table, Summary    string
-	// Named is the cause for a user who sees no values.
-	Named string
+	explanation
 	// Advice is Hint as data.
 	Advice plugins.Advice
 	// Constraint is the name of the one that has refused a row, if the target has told it.

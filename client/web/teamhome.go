@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // The first page of a team lists its jobs, the most urgent first. teamnights.go finds their states.
@@ -202,6 +203,27 @@ func foldersOf(jobs []*homeJob) []string {
 	return slices.Sorted(maps.Keys(has))
 }
 
+// schedulerProblem says why some schedules cannot run. Who may not read the message gets the names of the refused files.
+func (c *call) schedulerProblem(jobs []*homeJob) *client.Error {
+	problem := c.problemOf(c.team.dispatcher.Problem())
+	var refused []string
+	for _, j := range jobs {
+		if j.Fault != "" {
+			refused = append(refused, j.File)
+		}
+	}
+	if problem == nil || problem.Code != errcode.Unclassed || len(refused) == 0 {
+		return problem
+	}
+	named := &client.Error{Message: c.text("named.faults", strings.Join(refused, ", ")), IsTranslated: true}
+	if c.seesValues() {
+		named.Notes = []string{c.text("problem.original"), problem.Message}
+	} else {
+		named.Hint = c.text("named.faultsStep")
+	}
+	return named
+}
+
 func (c *call) teamHome() error {
 	all, days, g := c.homeJobs(time.Now())
 	filter := homeFilterOf(c.r.URL.Query())
@@ -232,5 +254,5 @@ func (c *call) teamHome() error {
 		Days     []time.Time
 		Sections []*homeSection
 	}{listPage{g, p, c.r.URL.RequestURI(), len(jobs) < len(all), rights}, filter, foldersOf(all), len(jobs), canAct,
-		c.problemOf(c.team.dispatcher.Problem()), tiles, days, filter.sections(jobs, shown)}, scripts...)
+		c.schedulerProblem(all), tiles, days, filter.sections(jobs, shown)}, scripts...)
 }

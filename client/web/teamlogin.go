@@ -112,9 +112,13 @@ func (c *call) waitMessage(refused *accounts.WaitError) string {
 	return c.text("login.wait", seconds)
 }
 
-// loginPage shows the form. back is the page that follows it.
+// loginPage shows the form, with the name of a login that has just failed. back is the page that follows it.
 func (c *call) loginPage(status int, back, message string) error {
-	return c.renderAlone(status, "login", map[string]any{"Back": back, "Message": message})
+	name := ""
+	if c.r.URL.Path == loginPath {
+		name = c.r.PostForm.Get("name")
+	}
+	return c.renderAlone(status, "login", map[string]any{"Back": back, "Message": message, "Name": name})
 }
 
 func (c *call) checkPassword() error {

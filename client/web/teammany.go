@@ -118,6 +118,9 @@ func (c *call) forEachChosen(act func(*homeJob) (jobAnswer, error)) error {
 		if err != nil {
 			problem := c.problemOf(err)
 			answer = jobAnswer{Text: problem.Message + " " + problem.Hint, Tone: "fail"}
+			if !problem.IsTranslated {
+				answer.Text = c.explainedText(causeOfProblem(problem), answer.Text)
+			}
 			_ = c.record(audit.Failure, j.File+" "+problem.Code) // the user needs the first error
 		}
 		if answer.Tone == "ok" {
@@ -170,7 +173,7 @@ func (c *call) backFillJobs() error {
 			}
 			added, err = m.BackFill(now, j.File, days)
 			if err != nil {
-				return c.refusal(http.StatusBadRequest, "backfill.refused", "", err.Error())
+				return c.refusal(http.StatusBadRequest, "backfill.refused", "", c.inWords(err))
 			}
 			return nil
 		})

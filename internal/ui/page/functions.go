@@ -38,6 +38,7 @@ func functions(texts Catalogue, lang Language) template.FuncMap {
 
 		"beforeCommands": beforeCommands,
 		"remedies":       remedies,
+		"causeOf":        CauseOf,
 	}
 }
 
