@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"runtime/debug"
@@ -12,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -50,6 +52,8 @@ type Checks struct {
 	// Tables is the list of a run with many tables, if that has one already.
 	Tables  []job.Table
 	Results []CheckResult
+
+	facts job.Facts // of the first failure
 }
 
 // Add adds a result, without secrets.
@@ -58,6 +62,9 @@ func (c *Checks) Add(severity plugins.Severity, code, subject, text, hint string
 }
 
 func (c *Checks) add(severity plugins.Severity, w job.Warning) {
+	if severity == plugins.Fail && !c.Failed() {
+		c.facts = job.Facts{Side: map[string]fault.Side{"reader": fault.Source, "writer": fault.Target}[w.Subject]}
+	}
 	c.Results = append(c.Results, Grade(severity, c.Masked(w)))
 }
 
@@ -87,9 +94,19 @@ func obstacleOf(f plugins.Finding) job.Obstacle {
 
 // AddFailure adds an error.
 func (c *Checks) AddFailure(subject string, err error) {
-	report := errcode.ReportOf(err)
+	report, isFirst := errcode.ReportOf(err), !c.Failed()
 	c.add(plugins.Fail, job.Warning{Code: report.Code, Subject: subject, Message: report.Message, Hint: report.Hint, Advice: report.Advice})
 	c.Results[len(c.Results)-1].Retry = errcode.RetryOf(err)
+	if isFirst {
+		c.noteFacts(err)
+	}
+}
+
+// noteFacts takes the facts of the first failure from its error.
+func (c *Checks) noteFacts(err error) {
+	side := c.facts.Side
+	c.facts = job.FactsOf(err)
+	c.facts.Side = cmp.Or(c.facts.Side, side)
 }
 
 // AddAdvice is Add for a hint with remedies.
@@ -147,14 +164,15 @@ func (c *Checks) WithDeadline(ctx context.Context, subject string, limit jsoncon
 func (c *Checks) Refuse() error {
 	c.WarnInRun()
 	if failures := c.Graded(plugins.Fail); len(failures) > 0 {
-		return &ChecksError{First: failures[0], Results: c.Results}
+		return &ChecksError{First: failures[0], Results: c.Results, Facts: c.facts}
 	}
 	return nil
 }
 
-// ChecksError says that checks have failed. First is the first failure among Results.
+// ChecksError says that checks have failed. First is the first failure among Results, and Facts are about it.
 type ChecksError struct {
 	First   job.Warning
+	Facts   job.Facts
 	Results []CheckResult
 }
 

@@ -29,6 +29,9 @@ import (
 // checks only the rules and the connections; see CheckTables.
 func (c *Checks) CheckPlugins(ctx context.Context, open *job.Spec) error {
 	c.CheckEnds(ctx, open)
+	if c.RunID != "" && !open.HasTables() {
+		c.nameWhatIsMissing(ctx, open)
+	}
 	if !c.Failed() && !open.HasTables() {
 		c.checkLog(ctx, open, nil)
 		c.checkPlan(ctx, open)
@@ -37,6 +40,19 @@ func (c *Checks) CheckPlugins(ctx context.Context, open *job.Spec) error {
 		c.leaveRetryToMaster(ctx, open)
 	}
 	return ctx.Err()
+}
+
+// nameWhatIsMissing gives a refused start the facts that its run would have had. A finding of a plugin has only words, but
+// the error of a plan names the missing table, column or file as data.
+func (c *Checks) nameWhatIsMissing(ctx context.Context, open *job.Spec) {
+	if failures := c.Graded(plugins.Fail); len(failures) == 0 || failures[0].Code != errcode.NotFound {
+		return
+	}
+	planned := &Checks{Session: c.Session, FindCopy: c.FindCopy}
+	planned.checkPlan(ctx, open)
+	if failures := planned.Graded(plugins.Fail); len(failures) > 0 && failures[0].Code == errcode.NotFound && planned.facts.Side == c.facts.Side {
+		c.facts = planned.facts
+	}
 }
 
 // CheckEnds checks the source, the target and the place of dirty rows.

@@ -65,7 +65,7 @@ func From(err error, mask *secretmask.Masker) error {
 	}
 	if checks, ok := errors.AsType[*backend.ChecksError](err); ok {
 		e.Code, e.ExitCode, e.Checks = checks.First.Code, errcode.ExitOf(checks.First.Code), checks.Results
-		e.Retry = checks.Retry()
+		e.Retry, e.Facts = checks.Retry(), checks.Facts.Brief().Masked(mask.Text)
 		r.Hint, r.Advice = checks.First.Hint, checks.First.Advice
 	}
 	e.Hint, e.Advice = remedy.Masked(r.Hint, r.Advice, mask.Text)
