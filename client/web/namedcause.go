@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
@@ -37,6 +38,12 @@ func causeOfResult(r *client.Result, from, to client.Endpoint) namedCause {
 // causeOfRound describes a round that has failed.
 func causeOfRound(r *job.RoundEnd, from, to client.Endpoint) namedCause {
 	return causeOfTable(client.TableResult{Table: r.Table, Reason: r.Reason, Hint: r.Hint, Advice: r.Advice, Facts: r.Facts}, from, to)
+}
+
+// causeOfPlanned describes a run of the scheduler, which may have been refused before it had a folder.
+func causeOfPlanned(r *scheduler.Run) namedCause {
+	details := cmp.Or(r.Details, new(scheduler.Details))
+	return namedCause{code: r.Code, table: details.Table, facts: details.Facts}
 }
 
 // causeOfProblem describes a refused request.
@@ -165,4 +172,29 @@ func (c *call) explainedText(cause namedCause, message string) string {
 		return c.text("named.original", e.Named, message)
 	}
 	return message
+}
+
+// explainRun explains the failure of a run, or of its last round. whole has all texts and facts. code is set if the run has no result.
+func (c *call) explainRun(v *runView, whole *client.Status, code string) {
+	switch {
+	case code != "":
+		v.Failure.explanation = c.explanationOf(namedCause{code: code})
+	case v.Failure != nil && whole.Result.State == client.Failed:
+		v.Failure.explanation = c.explanationOf(causeOfResult(whole.Result, v.from, v.to))
+	case v.FailedRound() != nil:
+		v.Round = c.explanationOf(causeOfRound(whole.Rounds.Last, v.from, v.to))
+	}
+}
+
+// explainTables returns the explanations of the failed tables, by their names.
+func (c *call) explainTables(v *runView, rows []runTable) map[string]explanation {
+	explained := map[string]explanation{}
+	for _, r := range rows {
+		if r.State == client.Failed {
+			cause := causeOfTable(r.TableResult, v.from, v.to)
+			cause.table = "" // its row names it
+			explained[r.Table] = c.explanationOf(cause)
+		}
+	}
+	return explained
 }

@@ -85,6 +85,8 @@ type runView struct {
 	Job       *listedFile
 	CanRepeat bool
 	from, to  client.Endpoint
+	// Round explains the FailedRound.
+	Round explanation
 	// StartedBy is empty unless the server of a team has started the run.
 	StartedBy string
 	// IsSync says that all tables of the job are synced.
@@ -229,11 +231,10 @@ func (c *call) readStatus(v *runView) (err error) {
 		v.Failure = v.failureOf(r)
 		if c.seesValues() {
 			v.Failure.Connections = c.refusedConnections(v)
-		} else if r.State == client.Failed {
-			v.Failure.Named = c.causeText(causeOfResult(whole.Result, v.from, v.to))
 		}
 		v.Failure.Code = cmp.Or(code, v.Failure.Code)
 	}
+	c.explainRun(v, whole, code)
 	c.readQuestions(v)
 	if r != nil && r.MasterAttempts > 1 {
 		if h, err := v.History(c.ctx); err == nil { // else the course says why

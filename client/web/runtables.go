@@ -19,6 +19,7 @@ type runTables struct {
 	Search, Page string
 	Problem      *client.Error
 	IsPending    bool
+	Explained    map[string]explanation
 }
 
 // runTable is a table of a run. Percent is -1 unless it is moving.
@@ -127,6 +128,7 @@ func (c *call) readTables(v *runView) {
 	slices.SortFunc(rows, func(a, b runTable) int { return cmp.Or(rank(&a)-rank(&b), strings.Compare(a.Table, b.Table)) })
 	const rowsOfPage = 20
 	t.Rows, t.Pager = pageOf(c, rows, rowsOfPage)
+	t.Explained = c.explainTables(v, t.Rows)
 	t.Rows = forUser(c, t.Rows)
 	t.Page = strconv.Itoa((t.Pager.First-1)/rowsOfPage + 1)
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
-	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // This file finds the state of each job of a team, and of its last days. It reads only lists that the server has in memory.
@@ -310,6 +309,6 @@ func (c *call) explain(j *homeJob) {
 	case j.file.Mistakes > 0:
 		j.Cause = c.text("nights.mistakes")
 	case j.Code != "":
-		j.Cause = errcode.MeaningOf(j.Code)
+		j.Cause = c.causeText(causeOfPlanned(j.Lead.Planned))
 	}
 }

@@ -79,7 +79,7 @@ func (c *call) launchWatched(file, id string, spec *client.Spec, launch func(con
 		release, err := c.team.dispatcher.Reserve(file, id, connections)
 		if err != nil {
 			return nil, &statusError{http.StatusTooManyRequests, &client.Error{Code: errcode.Running, ExitCode: errcode.ExitTemporary,
-				Message: c.text("team.full", err.Error()), Hint: c.text("team.fullHint")}}
+				Message: c.text("team.full", c.inWords(err)), Hint: c.text("team.fullHint")}}
 		}
 		defer release()
 	}

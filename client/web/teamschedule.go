@@ -65,10 +65,10 @@ func (c *call) plannedRunOf(r *scheduler.Run) plannedRun {
 	case r.Code == "" || r.State.IsActive():
 	case r.State == scheduler.Skipped && r.NeedsEmpty && r.Code == errcode.Exists:
 		shown.Why = c.text("planned.hasRows")
-	case c.seesValues(): // the page of the run lacks the cause of a refused start
-		shown.Why = r.Cause
-	default:
-		shown.Why = errcode.MeaningOf(r.Code)
+	case r.State == scheduler.Skipped && r.Code == errcode.Exists && !c.seesValues():
+		shown.Why = c.text("named.isLoaded")
+	default: // the page of the run lacks the cause of a refused start
+		shown.Why = c.explainedText(causeOfPlanned(r), r.Cause)
 	}
 	return shown
 }
@@ -183,7 +183,7 @@ func (c *call) backFill() error {
 		}
 		added, err := m.BackFill(now, file, days)
 		if err != nil {
-			return c.refusal(http.StatusBadRequest, "backfill.refused", "", err.Error())
+			return c.refusal(http.StatusBadRequest, "backfill.refused", "", c.inWords(err))
 		}
 		if added == 0 {
 			return c.refusal(http.StatusConflict, "backfill.nothing", "")

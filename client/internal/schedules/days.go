@@ -39,8 +39,8 @@ func checkDays(env *operation.Env, s *Schedule, file string, o Options, next fun
 	after := appendsOf(env, file, o.loadOptions(next(second)))
 	for rule, load := range appendsOfDate(env, file, o.loadOptions(second)) {
 		if !hasWindow && (load == before[rule] || load == after[rule]) { // two equal windows are empty, or else the ledger refuses one
-			return apierror.Usage("schedule "+file, "start it once for each date, let it replace or upsert its rows, or make it incremental",
-				"the job appends the rows of a date, and two starts have the same date, so these rows would be doubled")
+			return job.RefusedSameDate.Mark(apierror.Usage("schedule "+file, "start it once for each date, let it replace or upsert its rows, or make it incremental",
+				"the job appends the rows of a date, and two starts have the same date, so these rows would be doubled"))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(o.Params)) {

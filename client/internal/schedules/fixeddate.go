@@ -52,8 +52,8 @@ func otherDay(day string) string {
 // refuseFixedDate refuses an append whose rows or partition a fixed date names, in a parameter or in the job.
 func refuseFixedDate(env *operation.Env, file string, o jobload.Options) error {
 	refuse := func(hint, day string) error {
-		return apierror.Usage("schedule "+file, hint+". If the date is meant to stay, let the job replace or upsert its rows, or make it incremental",
-			"the job appends with the fixed date %s, so each start would add rows of that day again", day)
+		return job.RefusedSameDate.Mark(apierror.Usage("schedule "+file, hint+". If the date is meant to stay, let the job replace or upsert its rows, or make it incremental",
+			"the job appends with the fixed date %s, so each start would add rows of that day again", day))
 	}
 	appends := unchangingAppends(env, file, o)
 	if len(appends) == 0 {

@@ -53,9 +53,9 @@ func PlaceOf(env *operation.Env, j *jobload.Job, o Options) operation.Place {
 // Admit takes the steps of a start that need the job file. They precede a detached start, whose process lacks that file.
 func Admit(ctx context.Context, env *operation.Env, j *jobload.Job, o Options) error {
 	if j.UsesPreviousStart && j.Options.PreviousStart.IsZero() {
-		return apierror.From(apierror.Usage("start job "+j.Name,
+		return apierror.From(job.RefusedNoWindow.Mark(apierror.Usage("start job "+j.Name,
 			"start it from its page, or name a range that no other run loads: -p 'previousStart=2026-03-01 02:00' -p 'now=2026-03-02 02:00'",
-			"it has ${previousStart}, which only the server of a team knows"), nil)
+			"it has ${previousStart}, which only the server of a team knows")), nil)
 	}
 	at := PlaceOf(env, j, o)
 	notices.TakeOver(ctx, env, j, at)

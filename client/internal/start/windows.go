@@ -37,9 +37,9 @@ func refuseLoadedWindow(ctx context.Context, env *operation.Env, j *jobload.Job,
 		return err
 	}
 	until := end.Format(time.RFC3339)
-	return apierror.Usage("start job "+j.Name, `write "loadedUntil": "`+until+`" into the schedule of the job file`,
+	return job.RefusedLoaded.Mark(apierror.Usage("start job "+j.Name, `write "loadedUntil": "`+until+`" into the schedule of the job file`,
 		"its window begins at %s, but run %s has appended the rows up to %s, so they would be doubled",
-		j.Options.PreviousStart.In(end.Location()).Format(time.RFC3339), earlier.RunID, until)
+		j.Options.PreviousStart.In(end.Location()).Format(time.RFC3339), earlier.RunID, until))
 }
 
 // findLoadedWindow returns the latest run whose window overlaps that of the job, and its end. It reads the job file with each

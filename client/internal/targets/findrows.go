@@ -44,7 +44,7 @@ func findRows(ctx context.Context, r *openrun.Run) (_ string, err error) {
 	info := plugins.TargetInfoOf(writer)
 	find := info.FindRows
 	if find == nil {
-		return "", apierror.Usage("look for rows", "", "the writer %s cannot tell whether its target has rows", r.Spec.Writer.Plugin)
+		return "", job.RefusedUnknownRows.Mark(apierror.Usage("look for rows", "", "the writer %s cannot tell whether its target has rows", r.Spec.Writer.Plugin))
 	}
 	name, err := find(ctx)
 	if plugins.ReasonOf(err) == plugins.ReasonNotFound {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
@@ -13,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // ScheduleUser stands for the server as the one who has started a run. No account can have that name.
@@ -185,9 +187,9 @@ func (d *Dispatcher) skipIfAppended(ctx context.Context, a scheduler.Action) (_ 
 func checkPlanned(j *client.Job, r scheduler.Run) error {
 	switch {
 	case (*job.Spec)(j.Spec()).Repeats():
-		return errcode.New(errcode.Usage, "start "+j.Name, errors.New("it has the setting every, so remove its schedule, and start it once"))
+		return errcode.New(errcode.Usage, "start "+j.Name, job.RefusedContinuous.Mark(errors.New("it has the setting every, so remove its schedule, and start it once")))
 	case r.Kind == scheduler.BackFill && !j.UsesClock():
-		return errcode.New(errcode.Usage, "back-fill "+j.Name, errors.New("it has no ${today}, ${yesterday} or ${now} any more"))
+		return errcode.New(errcode.Usage, "back-fill "+j.Name, job.RefusedNoDate.Mark(errors.New("it has no ${today}, ${yesterday} or ${now} any more")))
 	}
 	return nil
 }
@@ -212,11 +214,21 @@ func outcomeOf(r *client.Result) scheduler.Outcome {
 		return scheduler.Outcome{State: scheduler.Succeeded, HasBegun: true, Tally: tallyOf(r)}
 	}
 	o := failure(errcode.OfReason(r.Reason), r.Cause, r.Retry)
-	o.HasBegun = true
+	o.HasBegun, o.Details = true, detailsOf(r)
 	if r.Reason == job.ReasonKilled {
 		o.State = scheduler.Killed
 	}
 	return o
+}
+
+// detailsOf describes a run that has not succeeded. The facts of a run with many tables are in its tables.
+func detailsOf(r *client.Result) *scheduler.Details {
+	for _, t := range job.WithOwnCause(slices.DeleteFunc(slices.Clone(r.Tables), func(t client.TableResult) bool { return t.State != client.Failed })) {
+		if t.Reason == r.Reason || r.Reason == plugins.ReasonUnknown {
+			return &scheduler.Details{Table: t.Table, Facts: t.Facts.Brief()}
+		}
+	}
+	return &scheduler.Details{Facts: r.Facts.Brief()}
 }
 
 // tallyOf returns nil if a run has not counted its rows.
@@ -231,7 +243,7 @@ func outcomeOfError(err error) scheduler.Outcome {
 	problem, isKnown := errors.AsType[*client.Error](err)
 	if !isKnown {
 		report := errcode.ReportOf(err)
-		problem = &client.Error{Code: report.Code, Message: report.Message, Retry: errcode.RetryOf(err)}
+		problem = &client.Error{Code: report.Code, Message: report.Message, Retry: errcode.RetryOf(err), Facts: job.Facts{Refusal: job.RefusalOf(err)}}
 	}
 	cause := problem.Message
 	for _, d := range problem.Diagnostics {
@@ -241,7 +253,7 @@ func outcomeOfError(err error) scheduler.Outcome {
 		cause += "; " + problem.Hint
 	}
 	o := failure(problem.Code, cause, problem.Retry)
-	o.HasDied = problem.Code == errcode.StateUnknown
+	o.HasDied, o.Details = problem.Code == errcode.StateUnknown, &scheduler.Details{Facts: problem.Facts}
 	return o
 }
 

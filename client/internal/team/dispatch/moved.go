@@ -130,7 +130,7 @@ func (d *Dispatcher) checkMissedDate(ctx context.Context, a scheduler.Action) er
 		if scheduler.IsPlannedID(earlier.RunID) && !strings.HasPrefix(earlier.RunID, ownIDs) {
 			until := planned.Format(time.RFC3339)
 			return &errcode.Error{Code: errcode.Usage, Op: "start " + a.File,
-				Err:  fmt.Errorf("run %s of another schedule has appended the rows up to %s, so they would be doubled", earlier.RunID, until),
+				Err:  job.RefusedLoaded.Mark(fmt.Errorf("run %s of another schedule has appended the rows up to %s, so they would be doubled", earlier.RunID, until)),
 				Hint: `write "loadedUntil": "` + until + `" into the schedule of the job file`}
 		}
 	}

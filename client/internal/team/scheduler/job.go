@@ -120,6 +120,8 @@ type Run struct {
 	// Code and Cause describe the last failure. Cause may have values of rows.
 	Code  string `json:"code,omitempty"`
 	Cause string `json:"cause,omitempty"`
+	// Details belong to that failure. They are replaced, and never changed.
+	Details *Details `json:"details,omitempty"`
 	// Tally is nil unless the run has succeeded.
 	Tally *Tally `json:"tally,omitempty"`
 	// Unsent is the notice that is due.

@@ -1,6 +1,10 @@
 package scheduler
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+)
 
 // places counts the active runs.
 type places struct {
@@ -35,11 +39,11 @@ func (p *places) add(j *Job) {
 // check returns an error that names the limit which one more run would exceed.
 func (p *places) check(c Config, connections []string) error {
 	if p.all >= c.MaxRuns {
-		return fmt.Errorf("the server has its limit of %d active runs", c.MaxRuns)
+		return job.RefusedTooManyActive.Mark(fmt.Errorf("the server has its limit of %d active runs", c.MaxRuns))
 	}
 	for _, name := range connections {
 		if p.byConnection[name] >= c.MaxRunsPerConnection {
-			return fmt.Errorf("%s has its limit of %d active runs", name, c.MaxRunsPerConnection)
+			return job.RefusedTooManyActive.Mark(fmt.Errorf("%s has its limit of %d active runs", name, c.MaxRunsPerConnection))
 		}
 	}
 	return nil

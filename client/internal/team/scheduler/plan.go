@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // maxWaiting limits the waiting runs of a job. Later times of its schedule are planned when there is room.
@@ -173,10 +175,10 @@ type Days struct {
 func (m *Machine) BackFill(now time.Time, file string, days Days) (int, error) {
 	j := m.jobs[file]
 	if j == nil || j.Schedule == nil {
-		return 0, errors.New("the job has no schedule on this server")
+		return 0, job.RefusedNoSchedule.Mark(errors.New("the job has no schedule on this server"))
 	}
 	if j.IgnoresDate {
-		return 0, errors.New("the job has no ${today}, ${yesterday} or ${now}, so each day would get the same rows")
+		return 0, job.RefusedNoDate.Mark(errors.New("the job has no ${today}, ${yesterday} or ${now}, so each day would get the same rows"))
 	}
 	m.plan(j, now) // the times of a pause belong to the schedule
 	if j.HasWindow {
@@ -195,7 +197,7 @@ func (m *Machine) BackFill(now time.Time, file string, days Days) (int, error) {
 		}
 	}
 	if times == 0 {
-		return 0, errors.New("these days have no planned time in the past")
+		return 0, job.RefusedNoPlannedTime.Mark(errors.New("these days have no planned time in the past"))
 	}
 	return m.addBackFill(j, added, days, now), nil
 }
@@ -241,7 +243,7 @@ func (m *Machine) repeatOwed(j *Job, days Days, now time.Time) (int, error) {
 	}
 	hasNoWork := len(added) == 0 && len(j.pausedRetries(days, now)) == 0
 	if days.Replaces || hasNoWork || len(added)+j.count(Waiting) > maxWaiting {
-		return 0, fmt.Errorf("at most %d runs of a job can wait", maxWaiting)
+		return 0, job.RefusedTooManyWaiting.Mark(fmt.Errorf("at most %d runs of a job can wait", maxWaiting))
 	}
 	return m.addBackFill(j, added, days, now), nil
 }

@@ -1,6 +1,10 @@
 package scheduler
 
-import "time"
+import (
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+)
 
 // Outcome is what the caller has learned by an action.
 type Outcome struct {
@@ -12,6 +16,14 @@ type Outcome struct {
 	HasDied, MayRetry bool
 	Code, Cause       string
 	Tally             *Tally
+	Details           *Details
+}
+
+// Details say without any value of a row why a run has failed.
+type Details struct {
+	// Table is the first failed table of a run with many.
+	Table string    `json:"table,omitempty"`
+	Facts job.Facts `json:"facts,omitzero"`
 }
 
 // retryPauses precede the tries after a failure. A follower repeats the last one.
@@ -50,6 +62,7 @@ func (m *Machine) Report(now time.Time, a Action, o Outcome) {
 		r.HasBegun = r.HasBegun || o.HasBegun
 		r.Code = o.Code
 		r.Cause = o.Cause
+		r.Details = o.Details
 		r.Tally = o.Tally
 		m.setState(j, r, m.stateAfter(r, o, now), now)
 	}

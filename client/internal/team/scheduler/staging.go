@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // A job with Facts.IsStaging removes the rows of its last run, and no later run brings them again. So it takes turns with the
@@ -217,7 +218,7 @@ func (m *Machine) skipSecondReads(j *Job, now time.Time) {
 func (m *Machine) checkIsRead(file string) error {
 	for _, t := range m.unreadLoads() {
 		if t.parent.File == file {
-			return fmt.Errorf("it would empty its target, and %s has not read the rows of run %s yet", t.child.File, t.load.ID)
+			return job.RefusedUnreadRows.Mark(fmt.Errorf("it would empty its target, and %s has not read the rows of run %s yet", t.child.File, t.load.ID))
 		}
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // A job with ${previousStart} loads a window in each run: from Run.Previous up to Run.Planned. Each window begins where the
@@ -82,7 +83,7 @@ func (m *Machine) repeatWindows(j *Job, now time.Time, by string, isChosen func(
 // backFillWindows is BackFill for a job with windows. It repeats only known runs, because a new window would overlap them.
 func (m *Machine) backFillWindows(j *Job, days Days, now time.Time) (int, error) {
 	if !slices.ContainsFunc(j.Runs, func(r *Run) bool { return r.Kind.IsPlanned() && days.has(r.Planned) }) {
-		return 0, errors.New("these days have no run, and a job with ${previousStart} can only repeat its runs")
+		return 0, job.RefusedNoPlannedTime.Mark(errors.New("these days have no run, and a job with ${previousStart} can only repeat its runs"))
 	}
 	repeated := m.repeatWindows(j, now, days.By, func(r *Run) bool {
 		return days.has(r.Planned) && (j.IsOwed(r) || days.Replaces && r.State == Succeeded)
