@@ -41,8 +41,11 @@ func namesIn(text []byte) (names jobNames) {
 	return names
 }
 
-// addTables adds the tables below a value. key is that of the value, in lower case.
+// addTables adds the tables below a value, but not those of a rule that skips them. key is that of the value, in lower case.
 func (names *jobNames) addTables(key string, n *jsontree.Node) {
+	if skip := n.Get("skip"); key == "tables" && skip != nil && skip.Text == "true" {
+		return
+	}
 	for _, m := range n.Members {
 		names.addTables(strings.ToLower(m.Key), m.Value)
 	}

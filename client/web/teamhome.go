@@ -248,11 +248,12 @@ func (c *call) teamHome() error {
 		Filter   homeFilter
 		Folders  []string
 		Found    int
+		Files    string
 		CanAct   bool
 		Problem  *client.Error
 		Tiles    []homeTile
 		Days     []time.Time
 		Sections []*homeSection
-	}{listPage{g, p, c.r.URL.RequestURI(), len(jobs) < len(all), rights}, filter, foldersOf(all), len(jobs), canAct,
+	}{listPage{g, p, c.r.URL.RequestURI(), len(jobs) < len(all), rights}, filter, foldersOf(all), len(jobs), filesOf(jobs), canAct,
 		c.schedulerProblem(all), tiles, days, filter.sections(jobs, shown)}, scripts...)
 }

@@ -157,17 +157,17 @@ func TestOneActionRepairsManyJobs(t *testing.T) {
 	operator.post("/jobs/pause", url.Values{}).want(400)
 	operator.post("/jobs/pause", url.Values{"job": {"shop/b.json", "by-hand.json", "../x.json"}}).
 		want(200, "Done for 1 of 3", "It is paused", "It has no schedule", "is missing")
-	operator.post("/jobs/run-again", url.Values{"found": {"state=failed"}}).
+	operator.post("/jobs/run-again", operator.chooseAll("/?state=failed")).
 		want(200, "Done for 3 of 3", "2 runs start when", "2 runs start after the pause", "1 run starts when")
 	operator.awaitRuns("shop/a.json", scheduler.Succeeded, scheduler.Succeeded)
 	operator.awaitRuns("whole.json", scheduler.Succeeded)
 	s.wantRows("b", 0)
-	operator.post("/jobs/continue", url.Values{"found": {"folder=shop/"}}).want(200, "Done for 1 of 2", "It was not paused")
+	operator.post("/jobs/continue", operator.chooseAll("/?folder=shop/")).want(200, "Done for 1 of 2", "It was not paused")
 	operator.awaitRuns("shop/b.json", scheduler.Succeeded, scheduler.Succeeded)
-	operator.post("/jobs/run-again", url.Values{"found": {""}}).want(200, "Done for 0 of 4", "No planned run has failed", "could add the same rows")
+	operator.post("/jobs/run-again", operator.chooseAll("/")).want(200, "Done for 0 of 4", "No planned run has failed", "could add the same rows")
 
 	day := s.planned.AddDate(0, 0, -2).Format(time.DateOnly)
-	operator.post("/jobs/back-fill", url.Values{"found": {""}, "first": {day}, "last": {day}, "replace": {"1"}}).
+	operator.post("/jobs/back-fill", url.Values{"others": operator.chooseAll("/")["others"], "first": {day}, "last": {day}, "replace": {"1"}}).
 		want(200, "Done for 2 of 4", "no date variable")
 	operator.awaitRuns("shop/a.json", scheduler.Succeeded, scheduler.Succeeded, scheduler.Skipped)
 	operator.awaitRuns("shop/b.json", scheduler.Succeeded, scheduler.Succeeded, scheduler.Skipped)
@@ -282,7 +282,7 @@ func TestLargeFolderDoesNotHideTheOthers(t *testing.T) {
 	}
 	s.job("b/last.json", "", `"table": "orders"`, `"table": "t"`)
 	s.job("top.json", "", `"table": "orders"`, `"table": "t"`)
-	u.await("/?group=folder", "55 more jobs", "last.json", "top.json", `data-count="62"`).lacks("05.json")
-	u.get("/?group=folder&folder=a/").want(200, "49.json", "1–50 of 60").lacks("last.json", "more jobs")
+	u.await("/?group=folder", "55 more jobs", "last.json", "top.json", "&#34;a/59.json&#34;").lacks("file=a%2f05.json")
+	u.get("/?group=folder&folder=a/").want(200, "file=a%2f49.json", "1–50 of 60").lacks("last.json", "more jobs")
 	u.get("/?folder=.").want(200, "top.json").lacks("last.json")
 }

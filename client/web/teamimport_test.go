@@ -49,7 +49,7 @@ func TestJobThatStillRunsElsewhereDoesNotStart(t *testing.T) {
 		u.get("/job?file="+file).want(200, refusal, `id="paused"`)
 	}
 	u.await("/", "a.json", "b.json", "c.json")
-	all := url.Values{"found": {""}, "first": {day}, "last": {day}}
+	all := url.Values{"others": u.chooseAll("/")["others"], "first": {day}, "last": {day}}
 	u.post("/jobs/continue", all).want(200, "Done for 0 of 3", refusal)
 	u.post("/jobs/back-fill", all).want(200, "Done for 0 of 3", refusal)
 

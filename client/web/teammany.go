@@ -2,8 +2,8 @@ package web
 
 import (
 	"cmp"
+	"encoding/json"
 	"net/http"
-	"net/url"
 	"path/filepath"
 	"slices"
 	"time"
@@ -38,7 +38,18 @@ func (c *call) leftAlone(key string, args ...any) jobAnswer {
 	return jobAnswer{Text: c.text(key, args...)}
 }
 
-// chosenJobs returns the jobs that the form names in job, or all that the filter in found selects. gone has the unknown names.
+// filesOf returns the names of some jobs as a list in JSON, from which a browser takes its choice.
+func filesOf(jobs []*homeJob) string {
+	files := make([]string, len(jobs))
+	for i, j := range jobs {
+		files[i] = j.File
+	}
+	text, _ := json.Marshal(files) // strings cannot fail
+	return string(text)
+}
+
+// chosenJobs returns the jobs that the form names: in job, and as a list in JSON in others, which has those of other pages.
+// No filter is asked again, because it may now find a job that the user has never seen. gone has the unknown names.
 func (c *call) chosenJobs(now time.Time) (chosen []*homeJob, gone []string, _ error) {
 	if err := c.team.dispatcher.ReadSchedules(); err != nil {
 		c.team.OnProblem(err) // one wrong schedule must not keep the other jobs from being paused
@@ -47,19 +58,15 @@ func (c *call) chosenJobs(now time.Time) (chosen []*homeJob, gone []string, _ er
 	if g.LocalPending {
 		return nil, nil, c.refusal(http.StatusServiceUnavailable, "many.pending", "")
 	}
-	if c.r.PostForm.Has("found") {
-		query, err := url.ParseQuery(c.r.PostForm.Get("found"))
-		if err != nil {
-			return nil, nil, c.refusal(http.StatusBadRequest, "many.noJobs", "")
-		}
-		filter := homeFilterOf(query)
-		return filter.arrange(c.foundJobs(all, filter)), nil, nil
+	var others []string
+	if json.Unmarshal([]byte(cmp.Or(c.r.PostForm.Get("others"), "[]")), &others) != nil {
+		return nil, nil, c.refusal(http.StatusBadRequest, "many.noJobs", "")
 	}
 	byFile := make(map[string]*homeJob, len(all))
 	for _, j := range all {
 		byFile[j.File] = j
 	}
-	for _, file := range slices.Compact(slices.Sorted(slices.Values(c.r.PostForm["job"]))) {
+	for _, file := range slices.Compact(slices.Sorted(slices.Values(append(others, c.r.PostForm["job"]...)))) {
 		if byFile[file] == nil {
 			gone = append(gone, file)
 		} else {

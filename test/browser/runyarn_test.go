@@ -5,6 +5,8 @@ package browser
 import (
 	"context"
 	"errors"
+	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -92,4 +94,34 @@ func TestTourOfActiveRun(t *testing.T) {
 	r.Resize(1280, 640)
 	r.Wait(query("#rate path"))
 	r.stop("master")
+}
+
+// A start is refused, and then the run fails on the cluster. The operator reads both causes, and kills a later run.
+func TestOperatorReadsCausesAndKillsOnYARN(t *testing.T) {
+	m := newTeam(t, shared.Hadoop(t), "submitted_causes")
+	m.addBadRows()
+	name := fmt.Sprint("people", os.Getpid()) // the cluster may know the runs of an earlier test
+	m.addCopy(name, "persons", "keyed", "")
+	m.execute("CREATE TABLE DB.slow (id int, day date)")
+	m.addCopy("slow"+name, "orders", "slow", `"speed": {"record": 10}`)
+	m.serve()
+	operator := m.logIn("operator")
+	operator.Go("/job?file=" + name + ".json")
+	operator.Click("#submit-now")
+	operator.WaitText("#job-answer", "The source has no table persons", "Have it created")
+
+	m.execute("RENAME TABLE DB.people TO DB.persons")
+	operator.Click("#submit-now")
+	operator.Wait(`location.pathname.startsWith("/runs/") && location.search.includes("yarn")`)
+	operator.WaitText("#failure", "The key exists already (constraint one_name)", "Have the rows corrected")
+	operator.wantNoValue()
+	operator.Go("/")
+	operator.WaitText("#nights", "Failed", "The key exists already")
+
+	operator.Go("/job?file=slow" + name + ".json")
+	operator.Click("#submit-now")
+	operator.WaitText("#limit", "The speed limit")
+	operator.Click("#kill")
+	operator.WaitText("#failure", "The run was killed")
+	m.await("the end of the run", func() bool { return strings.Contains(m.stored("runs"), `"state": "killed"`) })
 }

@@ -1,46 +1,51 @@
 // The choice of jobs on the first page of a team. It lasts while the list is polled, and ends when its filter changes.
+// It is a list of names, so it never gets a job that the filter finds only later.
 
 import { element } from "./ui.js";
 
 /** @type {Set<string>} */
-const chosen = new Set();
-// isAll chooses the jobs of all pages. The server then finds them by the filter.
-let isAll = false;
+let chosen = new Set();
 let filter = "";
 
-function rows() {
-  return [...document.querySelectorAll("input")].filter((box) => box.name === "job");
+/**
+ * Returns the jobs that the filter finds now, on all pages.
+ * @returns {string[]}
+ */
+function found() {
+  return JSON.parse(document.getElementById("choose-all")?.dataset.jobs ?? "[]");
 }
 
 function show() {
   const all = document.querySelector("#choose-all");
-  if (!(all instanceof HTMLInputElement) || all.value !== filter) {
-    chosen.clear();
-    isAll = false;
-  }
-  for (const box of rows()) box.checked = isAll || chosen.has(box.value);
-  let count = rows().filter((box) => box.checked).length;
+  const jobs = found();
+  chosen = new Set(all instanceof HTMLInputElement && all.value === filter ? jobs.filter((job) => chosen.has(job)) : []);
   if (all instanceof HTMLInputElement) {
     filter = all.value;
-    all.checked = isAll;
-    all.indeterminate = !isAll && count > 0;
-    if (isAll) count = Number(all.dataset.count);
+    all.checked = chosen.size === jobs.length;
+    all.indeterminate = !all.checked && chosen.size > 0;
   }
-  element("#many-count").textContent = count.toLocaleString("en");
-  element("#many-bar").hidden = count === 0 && !element("#many-answer").hasChildNodes();
+  const others = new Set(chosen);
+  for (const box of document.querySelectorAll("input")) {
+    if (box.name === "job") box.checked = others.delete(box.value);
+  }
+  element("#many-others").setAttribute("value", JSON.stringify([...others]));
+  const count = chosen.size.toLocaleString("en");
+  const question = element("#run-again").dataset;
+  question.confirm = chosen.size === 1 ? question.one : question.many?.replace("#", count);
+  element("#many-count").textContent = count;
+  element("#many-bar").hidden = chosen.size === 0 && !element("#many-answer").hasChildNodes();
 }
 
 document.addEventListener("change", ({ target }) => {
   if (!(target instanceof HTMLInputElement) || target.form?.id !== "many" || target.type !== "checkbox") return;
-  isAll = target.name === "found" && target.checked;
-  chosen.clear();
-  for (const box of rows()) if (box.checked && target.name === "job") chosen.add(box.value);
+  if (target.id === "choose-all") chosen = new Set(target.checked ? found() : []);
+  else if (target.checked) chosen.add(target.value);
+  else chosen.delete(target.value);
   show();
 });
 
 element("#many-close").addEventListener("click", () => {
   chosen.clear();
-  isAll = false;
   element("#many-answer").replaceChildren();
   show();
 });

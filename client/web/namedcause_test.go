@@ -1,0 +1,121 @@
+package web
+
+import (
+	"errors"
+	"fmt"
+	"html"
+	"net/http"
+	"net/url"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/ui/page"
+)
+
+// inChinese returns a page as a Chinese browser gets it.
+func (u *testUI) inChinese(path string) testAnswer {
+	r := u.newRequest(http.MethodGet, path, nil)
+	r.Header.Set("Accept-Language", "zh-CN")
+	return u.serve(r)
+}
+
+// chooseAll returns the form that a browser sends after a tick in the head of the list at an address.
+func (u *testUI) chooseAll(path string) url.Values {
+	u.t.Helper()
+	list := regexp.MustCompile(`data-jobs="([^"]*)"`).FindStringSubmatch(u.await(path, "data-jobs").Text)[1]
+	return url.Values{"others": {html.UnescapeString(list)}}
+}
+
+func TestOperatorTellsTheCausesOfPlannedRunsApart(t *testing.T) {
+	t.Parallel()
+	people := newTestTeam(t)
+	editor, operator, s := people.editor, people.operator, people.editor.newShop()
+	s.exec(s.to, `CREATE TABLE checked (id INT, day INT, note TEXT CHECK (length(note) < 3));
+		CREATE TABLE keyed (id INT, day INT, note TEXT UNIQUE)`)
+	s.job("check.json", "", `"table": "orders"`, `"table": "checked"`)
+	s.job("key.json", "", `"table": "orders"`, `"table": "keyed"`)
+	change := func(file, old, text string) {
+		before, err := os.ReadFile(s.job(file, "", `"table": "orders"`, `"table": "mirror", "mode": "sync", "create": "missing"`))
+		failOn(t, err)
+		editor.writeJob(file, strings.Replace(string(before), old, text, 1))
+	}
+	change("every.json", `"content"`, `"setting": {"every": "1s"}, "content"`)
+	change("database.json", "from.db", "gone.db")
+	editor.writeJob("file.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"writer": {"name": "null", "parameter": {}},
+		"reader": {"name": "csv", "parameter": {"path": ["%s/in/*.csv"], "infer": true}}}]}}`, s.dir))
+	causes := map[string][]string{
+		"check.json":    {"A constraint refuses the row", "Have the rows corrected", "违反约束"},
+		"key.json":      {"The key exists already (constraint note)", "Have the rows corrected", "键重复（约束 note）"},
+		"every.json":    {"The job runs continuously", "remove the schedule", "该作业是持续运行的"},
+		"database.json": {"The database of the source does not exist", "correct the name", "源端的数据库不存在"},
+		"file.json":     {"The source has no file " + s.dir + "/in/*.csv", "delivered", "源端没有文件"},
+	}
+	for file := range causes {
+		s.schedule(file, 1)
+	}
+	for file, want := range causes {
+		operator.await(jobLink(file), want[:2]...).lacks("PLANTED")
+		operator.await("/?q="+file, want[0]).lacks("PLANTED")
+		operator.inChinese(jobLink(file)).want(200, want[2]).lacks("PLANTED", "英文原文")
+		editor.inChinese(jobLink(file)).want(200, want[2], "英文原文")
+	}
+	run := runLink(operator.team.dispatcher.Job("key.json").Runs[0].ID, "local", "")
+	operator.get(run).want(200, causes["key.json"][:2]...).lacks("PLANTED", "A constraint refuses")
+	editor.inChinese(run).want(200, "键重复", "英文原文")
+}
+
+func TestOperatorLearnsWhichScheduleIsRefused(t *testing.T) {
+	t.Parallel()
+	people := newTestTeam(t)
+	people.editor.newShop().job("child.json", `"schedule": {"after": ["gone.json"]},`, `"table": "orders"`, `"table": "t"`)
+	people.operator.await("/", "the schedule in the file of child.json", "Ask an editor to correct the file").lacks("E9002")
+	people.editor.await("/", "the schedule in the file of child.json", "gone.json")
+}
+
+func TestOperatorGetsNoWordOfAMessage(t *testing.T) {
+	u := newTestTeam(t).operator
+	c := u.newCall(nil, u.newRequest(http.MethodGet, "/", nil))
+	c.user.Role = operators
+	for _, c.lang = range []page.Language{page.English, page.Chinese} {
+		for _, refusal := range []job.Refusal{"", job.RefusedContinuous, job.RefusedNoDate, job.RefusedNoWindow, job.RefusedSameDate,
+			job.RefusedLoaded, job.RefusedUnknownRows, job.RefusedNoSchedule, job.RefusedNoPlannedTime, job.RefusedTooManyWaiting,
+			job.RefusedTooManyActive, job.RefusedUnreadRows} {
+			p := c.problemOf(refusal.Mark(errors.New("PLANTED")))
+			if text := fmt.Sprintf("%+v", *p); strings.Contains(text, "PLANTED") || strings.Contains(text, "refusal.") || p.Hint == "" {
+				t.Errorf("the refusal %q becomes %s", refusal, text)
+			}
+		}
+	}
+	skipped := &scheduler.Run{State: scheduler.Skipped, Code: "E3005", Cause: "PLANTED"}
+	if why := c.plannedRunOf(skipped).Why; why != c.text("named.isLoaded") {
+		t.Errorf("a day that is loaded already has the cause %s", why)
+	}
+}
+
+func TestActionLeavesAJobThatHasFailedMeanwhile(t *testing.T) {
+	t.Parallel()
+	u := newTestTeam(t).editor
+	s := u.newShop()
+	u.runFile(s.job("seen.json", "", `"table": "ordres"`, `"table": "t"`), "seen")
+	chosen := u.chooseAll("/?state=failed")
+	u.runFile(s.job("later.json", "", `"table": "ordres"`, `"table": "t"`), "later")
+	u.await("/?state=failed", "file=later.json")
+	u.post("/jobs/pause", chosen).want(200, "Done for 0 of 1", "seen.json").lacks("later.json")
+	u.post("/jobs/pause", url.Values{"others": {"{"}}).want(400)
+}
+
+func TestSkippedTableIsNoTableOfItsJob(t *testing.T) {
+	names := namesIn([]byte(`{"job": {"content": [{"tables": [{"match": ["audit"], "skip": true}, {"match": "orders", "skip": false}]}]}}`))
+	if got := strings.Join(names.tables, ", "); got != "orders" {
+		t.Errorf("the job has the tables %s", got)
+	}
+}
+
+func TestWrongPasswordKeepsTheName(t *testing.T) {
+	u := newTestTeam(t).viewer
+	u.post(loginPath, url.Values{"name": {`ann"<b>`}, "password": {"PLANTED"}}).want(401, `value="ann&#34;&lt;b&gt;"`).lacks("PLANTED")
+}
