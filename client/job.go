@@ -104,6 +104,8 @@ type JobSummary struct {
 	Source, Target string
 	// From and To are empty if the job cannot be loaded.
 	From, To Endpoint
+	// Route names both with the selected tables, and has a star for each date. It is then empty too.
+	Route string
 	// MayAppend says that no setting is known to keep a second run from adding the same rows again.
 	MayAppend bool
 	// Mistakes counts the errors of the file. NeedsParams says that a variable has no value, which is no mistake.
@@ -130,7 +132,7 @@ func (j *Job) HasTables() bool { return j.job.Spec.HasTables() }
 
 func publicJobSummary(v jobload.Summary) JobSummary {
 	return JobSummary{Name: v.Name, Source: v.Source, Target: v.Target, From: Endpoint(v.From), To: Endpoint(v.To),
-		MayAppend: v.MayAppend, Mistakes: v.Mistakes, NeedsParams: v.NeedsParams}
+		Route: v.Route, MayAppend: v.MayAppend, Mistakes: v.Mistakes, NeedsParams: v.NeedsParams}
 }
 
 func publicJob(loaded *jobload.Job) *Job {

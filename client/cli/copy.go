@@ -307,7 +307,7 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 	}
 	load.Text, load.Argument = built.Text, f.argument()
 	if f.save != "" {
-		if err := saveJob(f.save, built.Text); err != nil {
+		if err := e.saveJob(f.save, built.Text); err != nil {
 			return err
 		}
 		load.Argument = job.ShellWord(f.save)
@@ -348,7 +348,7 @@ func (e *env) printSaved(built *client.Copy, path string) error {
 		_, err := e.rows.Write(built.Text)
 		return err
 	}
-	if err := saveJob(path, built.Text); err != nil {
+	if err := e.saveJob(path, built.Text); err != nil {
 		return err
 	}
 	variables := []string{}
@@ -361,11 +361,12 @@ func (e *env) printSaved(built *client.Copy, path string) error {
 }
 
 // saveJob writes a file that does not exist.
-func saveJob(path string, text []byte) error {
+func (e *env) saveJob(path string, text []byte) error {
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if err == nil {
 		_, err = file.Write(text)
 		if err = errors.Join(err, file.Close()); err == nil {
+			_ = e.client.MarkNewJob(path) // a state folder that cannot be written gets no runs either
 			return nil
 		}
 		err = errors.Join(err, os.Remove(path))

@@ -29,8 +29,8 @@ remove them. With --yes it does so at once. It kills an active run of the job.
 
 The rows and tables of the target stay. A later sync into them needs --take-over.
 
-Give the name of the job, as weft list shows it. If its runs were cleaned or a password
-has changed, give the job file, or SOURCE and TARGET of the sync.`,
+Give the name of the job, as weft list shows it. If other jobs have that name, its runs
+were cleaned or a password has changed, give the job file, or SOURCE and TARGET of the sync.`,
 		Example: `  weft retire shop-to-postgresql
   weft retire shop.json --yes
   weft retire shop dwh --by log`,

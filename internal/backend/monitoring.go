@@ -18,7 +18,7 @@ func (s *Session) NewMonitoring(ctx context.Context, spec *job.Spec) *job.Monito
 	}
 	now := time.Now().UTC()
 	m := &job.Monitoring{Metrics: s.Site.Metrics, Lineage: s.Site.Lineage, Notices: receivers, Route: spec.NoticeRoute(),
-		UUID: monitor.NewUUID(now), Launched: now}
+		Key: spec.NoticeKey(), UUID: monitor.NewUUID(now), Launched: now}
 	secrets, found := m.Resolve(s.secretEnvironment(ctx))
 	s.hide(secrets)
 	s.Warn(WarningsOf(found)...)

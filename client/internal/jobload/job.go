@@ -4,16 +4,15 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/builtjob"
+	"github.com/weft-hadoop/weft/client/internal/identity"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/route"
-	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/monitor"
@@ -115,7 +114,7 @@ func load(env *operation.Env, file string, o Options, isScheduled bool) (*Job, e
 	if o.From != "" || o.Until != "" {
 		j.Spec.Range = &job.Range{From: o.From, Until: o.Until}
 	}
-	j.Spec.Route, j.Spec.TeamFile = route.Of(j.Spec), TeamFileOf(file)
+	j.Spec.Route, j.Spec.Origin = route.Of(j.Spec), OriginOf(env, file, o.Argument)
 	if d := (job.Decisions{AllowMassDelete: o.AllowMassDelete, TakeOver: o.TakeOver, ReplaceOldDay: o.ReplaceOldDay, OnGap: o.OnGap}); d != (job.Decisions{}) {
 		if err := CheckDecisions(env.Registry, j.Spec, d); err != nil {
 			return nil, apierror.From(err, nil)
@@ -132,14 +131,12 @@ func (j *Job) WithTable(pattern string) *Job {
 	return &some
 }
 
-// TeamFileOf returns the name of a job file in the folder of its team, for job.Spec.TeamFile.
-func TeamFileOf(file string) string {
-	path, err := filepath.Abs(file)
-	if err != nil || file == monitor.ServerName || !builtjob.FrontEndOf(file).HasFile() {
-		return ""
+// OriginOf returns job.Spec.Origin. argument is that of Options, which names the file if a command has saved its job.
+func OriginOf(env *operation.Env, file, argument string) job.Origin {
+	if file == monitor.ServerName || !builtjob.FrontEndOf(file).HasFile() {
+		file = strings.Trim(argument, "'")
 	}
-	_, name, _ := team.FolderOf(path) // the name is empty without a team
-	return name
+	return identity.OriginOf(env.StateDir, file)
 }
 
 // CheckBuilt refuses a job with mistakes or with a secret in clear text. The values of variables may come later.

@@ -20,6 +20,7 @@ type Summary struct {
 	Name           string
 	Source, Target string
 	From, To       route.Endpoint
+	Route          string
 	MayAppend      bool
 	Mistakes       int
 	NeedsParams    bool
@@ -47,6 +48,7 @@ func Summarize(env *operation.Env, file string, text []byte) *Summary {
 	if !failed {
 		o.Name, o.MayAppend = j.Name, MayAppend(env, j.Spec)
 		o.From, o.To = route.Endpoints(j.Spec)
+		o.Route = route.Between(j.Spec)
 		return o
 	}
 	if !strings.Contains(string(text), marks[0]) || !strings.Contains(string(text), marks[1]) {

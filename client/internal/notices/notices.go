@@ -84,7 +84,7 @@ func NotifyFailure(ctx context.Context, env *operation.Env, file string, params 
 	if spec == nil {
 		spec = &job.Spec{Name: strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), Setting: env.Config.Site.Setting()}
 	}
-	spec.Route, spec.TeamFile = route.Of(spec), jobload.TeamFileOf(file)
+	spec.Route, spec.Origin = route.Of(spec), jobload.OriginOf(env, file, "")
 	op := env.Begin("")
 	defer op.End(new(error))
 	NotStarted(ctx, op, spec, env.PlaceOf(cmp.Or(on, operation.Local), spec.Setting), cause)

@@ -45,6 +45,11 @@ func (r *retirement) cleanOutputs(ctx context.Context) error {
 // cleanEndpoints visits the source and the target of the given job, or else of the newest run that has listed its tables.
 // Commands without --name may share a name, so each pair of source and target counts.
 func (r *retirement) cleanEndpoints(ctx context.Context) error {
+	if twin := r.twin(); twin != nil {
+		r.add(retire.Item{Where: "target", What: "record", Name: "the position, the slot and the records of the job",
+			Stays: "the job of run " + twin.ID + " has the same name, source and target"})
+		return nil
+	}
 	if r.o.Job != nil {
 		open, err := jobload.OpenJob(ctx, r.op, r.o.Job)
 		if err != nil {
@@ -58,8 +63,8 @@ func (r *retirement) cleanEndpoints(ctx context.Context) error {
 	}
 	isDone := map[string]bool{}
 	return r.eachRun(ctx, func(root checkpoint.Root, run operation.StoredRun) error {
-		identity := run.Spec.Route + run.Spec.SeriesName()
-		if isDone[identity] {
+		key := run.Spec.Route + run.Spec.SeriesName()
+		if isDone[key] {
 			return nil
 		}
 		open, err := r.op.CurrentSpec(ctx, root.Run(run.ID), run.ID)
@@ -68,7 +73,7 @@ func (r *retirement) cleanEndpoints(ctx context.Context) error {
 		}
 		list, err := (&openrun.Run{Op: r.op, ID: run.ID, Folder: root.Run(run.ID), Spec: open}).StoredTables(ctx, "")
 		if r.addProblem("run "+run.ID, err); err == nil && len(list.List) > 0 {
-			isDone[identity] = true
+			isDone[key] = true
 			r.cleanEndpoint(ctx, open, list)
 		}
 		return nil

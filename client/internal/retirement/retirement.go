@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/am/retire"
+	"github.com/weft-hadoop/weft/client/internal/identity"
 	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/client/internal/operation"
-	"github.com/weft-hadoop/weft/client/internal/route"
 	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/internal/backend"
@@ -53,6 +53,9 @@ func Retire(ctx context.Context, env *operation.Env, o Options) (_ *Report, err 
 		problem.Hint = "weft list --all shows the names; if the runs were cleaned, give the job file, or the source and target of the sync"
 		return nil, problem
 	}
+	if err := r.refuseSeveralFiles(); err != nil {
+		return nil, err
+	}
 	// Nothing may start the job again while its state goes. The runs go last, because they tell where the rest is.
 	for _, step := range []func(context.Context) error{r.unschedule, r.killRuns, r.cleanOutputs, r.cleanEndpoints, r.cleanState} {
 		if err := step(ctx); err != nil {
@@ -85,9 +88,12 @@ func (r *retirement) listRuns(ctx context.Context) error {
 	return err
 }
 
-// isOwn reports whether a job is the retired one. Commands without --name may have one name, but their routes differ.
+// isOwn reports whether the job of a run is the retired one.
 func (r *retirement) isOwn(spec *job.Spec) bool {
-	return spec.Name == r.report.Job && (r.o.Job == nil || route.IsSame(spec, r.o.Job.Spec))
+	if r.o.Job == nil {
+		return spec.Name == r.report.Job
+	}
+	return identity.IsRunOf(spec, r.o.Job.Spec)
 }
 
 func (r *retirement) add(items ...retire.Item) {
@@ -108,7 +114,7 @@ func (r *retirement) addProblem(what string, err error) {
 	}
 }
 
-// unschedule removes the entries of cron and systemd whose job files have the name of the job.
+// unschedule removes the entries of cron and systemd whose files have the job.
 func (r *retirement) unschedule(ctx context.Context) error {
 	env := r.op.Env
 	for _, by := range []schedules.Scheduler{schedules.Systemd, schedules.Cron} {
@@ -203,22 +209,14 @@ func (r *retirement) cleanState(ctx context.Context) error {
 		stays = "the command needs it when it is repeated"
 	}
 	remove := r.o.Remove && stays == ""
-	sharesName := slices.ContainsFunc(r.others, func(run operation.StoredRun) bool { return run.Spec.Name == r.report.Job })
-	var specs []*job.Spec
-	for _, run := range r.runs {
-		specs = append(specs, run.Spec)
-	}
-	if r.o.Job != nil {
-		specs = append(specs, r.o.Job.Spec)
-	}
 	for _, at := range r.places {
 		err := r.op.WithBackend(at, func(b backend.Backend) error {
 			root, err := b.Root(ctx)
 			if err != nil {
 				return err
 			}
-			names, err := root.StateOfJob(ctx, r.report.Job, specs)
-			for i := 0; i < len(names) && err == nil && !sharesName; i++ {
+			names, err := r.ownState(ctx, at, root)
+			for i := 0; i < len(names) && err == nil; i++ {
 				r.add(retire.Item{Where: string(at.Backend), What: "state", Name: names[i], Stays: stays})
 				if remove {
 					err = root.FS.RemoveAll(ctx, names[i])

@@ -107,6 +107,11 @@ func Of(spec *job.Spec) string {
 	if spec.Writer.Plugin == "" || !strings.HasSuffix("-"+spec.Name, "-to-"+spec.Writer.Plugin) {
 		return ""
 	}
+	return Between(spec)
+}
+
+// Between names the tables, the source and the target of any job, with a star for each date.
+func Between(spec *job.Spec) string {
 	source, target := Endpoints(spec)
 	place := func(e Endpoint) string {
 		e = e.withAbsolutePath()

@@ -4,6 +4,7 @@
 //	   accounts.json       local accounts and API tokens      package accounts
 //	   audit/2026-03.jsonl who did what                       package audit
 //	   versions/           earlier texts of the jobs          package versions
+//	   identities/         which job a file is                package identity
 //	   schedules.json      when the jobs run                  this package, because weft schedule writes it too
 //	   renaming.json       a rename that has not ended        package dispatch
 //	   datax-web.json      what an import has written         package dataxweb, as are the files in secrets/

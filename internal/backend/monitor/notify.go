@@ -54,7 +54,7 @@ type teller func(to job.Receiver, told *checkpoint.Notified, send func(Notice) b
 // tellReceivers loads the state of the job, serves all receivers at the same time, and stores the state again.
 func (m *Monitor) tellReceivers(newTeller func(*checkpoint.Notices) teller) {
 	stored, err := m.withRoot(func(ctx context.Context) (s storedNotices, err error) {
-		s.state, s.name, err = m.o.Root.Notices(ctx, m.o.Job, m.o.Settings.Route)
+		s.state, s.name, err = m.o.Root.Notices(ctx, m.o.Job, cmp.Or(m.o.Settings.Key, m.o.Settings.Route))
 		return s, err
 	})
 	state := stored.state

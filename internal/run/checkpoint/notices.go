@@ -12,7 +12,7 @@ import (
 
 // Notices is what the notices of a job keep from one run to the next. Only jobs with receivers store it.
 type Notices struct {
-	// Route is the NoticeRoute of the job's spec.
+	// Route is the NoticeKey of the job's spec.
 	Route string `json:"route,omitempty"`
 	// Tables are the source's tables, in a job with many.
 	Tables []string `json:"tables,omitempty"`

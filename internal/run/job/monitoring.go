@@ -42,8 +42,9 @@ type Monitoring struct {
 	Lineage Lineage `json:"lineage"`
 	// Notices are the receivers of the site and of the job. One whose secret is missing has no URL.
 	Notices []NamedReceiver `json:"notices,omitempty"`
-	// Route is the NoticeRoute of the job's spec.
+	// Route and Key are the NoticeRoute and the NoticeKey of the job's spec. weft 0.9.0 has stored no Key.
 	Route string `json:"route,omitempty"`
+	Key   string `json:"key,omitempty"`
 	// UUID is the id of the execution in OpenLineage.
 	UUID string `json:"uuid"`
 	// Launched is when the client began it.

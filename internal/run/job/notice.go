@@ -137,8 +137,12 @@ func (r Receiver) checkMail() error {
 	return nil
 }
 
-// NoticeRoute returns what tells the notices of a job from those of others with its name. It may be empty.
+// NoticeRoute returns the words by which a receiver tells a job from others with its name. It may be empty.
 func (s *Spec) NoticeRoute() string { return cmp.Or(s.Route, s.TeamFile) }
+
+// NoticeKey returns what tells the stored notices of a job from those of others with its name. It may be empty. The path of
+// a file outside of a team does not count, because a scheduler may write that file to another place for each run.
+func (s *Spec) NoticeKey() string { return cmp.Or(s.JobID, s.TeamFile, s.Route) }
 
 // WithRoute returns a name that differs between jobs with one name and different routes.
 func WithRoute(name, route string) string {

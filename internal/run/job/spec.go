@@ -53,8 +53,8 @@ type Spec struct {
 	Arguments string `json:"arguments,omitempty"`
 	// Route tells jobs apart whose name weft copy has made. It is empty for any other name.
 	Route string `json:"route,omitempty"`
-	// TeamFile is the job's file within the job folder of a team. It is empty for any other job.
-	TeamFile string `json:"team_file,omitempty"`
+	// Origin tells saved jobs of one name apart.
+	Origin
 	// StartedBy names who has started the run through the server of a team. It may be empty.
 	StartedBy string `json:"started_by,omitempty"`
 	// Start is set by the client that creates the run folder.
