@@ -90,6 +90,14 @@ func (c *Client) InstalledSchedule(ctx context.Context, file string) (*Schedule,
 	return convertPointer(result, publicSchedule), exported(err)
 }
 
+// InstalledScheduleOptions returns the options with which the schedule of a job file was installed. They are zero if it has
+// none. Params lacks the values in the job file, and may have secrets.
+func (c *Client) InstalledScheduleOptions(ctx context.Context, file string) (ScheduleOptions, error) {
+	o, err := schedules.InstalledOptions(ctx, c.env, file)
+	return ScheduleOptions{At: o.At, Zone: o.Zone, Scheduler: Scheduler(o.Scheduler), Submit: o.Submit,
+		Params: o.Params, Dialect: o.Dialect, Strict: o.Strict}, exported(err)
+}
+
 // InstalledSchedules lists the schedules in cron and systemd.
 func (c *Client) InstalledSchedules(ctx context.Context) ([]Schedule, error) {
 	result, err := schedules.List(ctx, c.env)
@@ -103,6 +111,7 @@ func (c *Client) InstallSchedule(ctx context.Context, file string, o ScheduleOpt
 }
 
 // RemoveSchedule removes the schedule of a job file, and reports whether it had one. The file need not exist.
+// It refuses while other jobs wait for this one.
 func (c *Client) RemoveSchedule(ctx context.Context, file string) (removed bool, err error) {
 	removed, err = schedules.Remove(ctx, c.env, file)
 	return removed, exported(err)

@@ -18,7 +18,7 @@ func apiScheduleOperations() []operation {
 		newOperation("PUT /schedules/{file}", "setSchedule", editors, edits|starts, (*call).apiSetSchedule,
 			"Install a schedule in place of the earlier one. A job file that has its own schedule is refused."),
 		newOperation("POST /schedules/{file}/remove", "removeSchedule", editors, edits|starts, (*call).apiRemoveSchedule,
-			"Remove a schedule, and cancel its waiting runs."),
+			"Remove a schedule, and cancel its waiting runs. It is refused while other jobs wait for this one."),
 		newOperation("POST /schedules/{file}/pause", "pauseSchedule", operators, starts, (*call).apiPauseSchedule,
 			"Keep the planned runs from starting."),
 		newOperation("POST /schedules/{file}/continue", "continueSchedule", operators, starts, (*call).apiContinueSchedule, "End a pause."),
@@ -59,7 +59,7 @@ type apiPlannedRun struct {
 	Planned  time.Time `json:"planned"`
 	By       string    `json:"by,omitempty"`
 	IsLate   bool      `json:"late,omitempty"`
-	Code     string    `json:"code,omitempty" doc:"The code of the last failure."`
+	Code     string    `json:"code,omitempty" doc:"The code of the last failure. After a success it says why the run was not repeated."`
 	Cause    string    `json:"cause,omitempty" doc:"Its cause, as the page of the job shows it to this role."`
 	WaitsFor []apiWait `json:"waits_for,omitempty"`
 }
@@ -245,9 +245,10 @@ func (c *call) apiRunLatest(in *apiFile) (*apiSchedule, error) {
 
 type apiBackFillInput struct {
 	apiFile
-	First   string `json:"first" required:"true" doc:"The first day on which the job would have run, such as 2026-03-01, in the zone of the schedule."`
-	Last    string `json:"last" required:"true" doc:"The last such day."`
-	Replace bool   `json:"replace" doc:"Also load the days that have rows. It needs an editor."`
+	First      string `json:"first" required:"true" doc:"The first day on which the job would have run, such as 2026-03-01, in the zone of the schedule."`
+	Last       string `json:"last" required:"true" doc:"The last such day."`
+	Replace    bool   `json:"replace" doc:"Also load the days that have rows. It needs an editor."`
+	SkipFilled bool   `json:"skip_filled" doc:"Leave out the days that have rows. Otherwise one such day refuses the whole back-fill."`
 }
 
 type apiBackFilled struct {
@@ -270,14 +271,12 @@ func (c *call) apiBackFill(in *apiBackFillInput) (out apiBackFilled, err error) 
 	if err != nil {
 		return out, err
 	}
-	out.Schedule, err = c.apiCommand(in.File, func(m *scheduler.Machine, now time.Time) (err error) {
-		if err := c.refuseIfRunsElsewhere(m.Job(in.File)); err != nil {
-			return err
-		}
-		if out.Added, err = m.BackFill(now, in.File, days); err != nil {
-			return c.refusal(http.StatusBadRequest, "backfill.refused", "", err.Error())
-		}
-		return nil
-	})
+	if _, err := c.apiGetSchedule(&in.apiFile); err != nil {
+		return out, err
+	}
+	if out.Added, err = c.addBackFill(in.File, days, in.SkipFilled); err != nil {
+		return out, err
+	}
+	out.Schedule, err = c.describeSchedule(in.File)
 	return out, err
 }

@@ -251,6 +251,9 @@ func (c *call) editorPage() (err error) {
 	} else if e.draft, e.text, err = c.openDraft(file); err != nil {
 		return err
 	}
+	if !isCarried {
+		e.takeScheduledParams()
+	}
 	stateOf[drafts](c.Server).use(e.id, func() *client.Draft { return e.draft })
 	if name := query.Get("source"); !isCarried && slices.ContainsFunc(c.client.Connections(), func(n client.Connection) bool { return n.Name == name }) {
 		err = e.try(func() error { return e.draft.SetLocation(e.text, "reader", name, "") })

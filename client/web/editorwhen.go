@@ -3,7 +3,9 @@ package web
 import (
 	"cmp"
 	"net/http"
+	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/plugins"
@@ -43,6 +45,8 @@ type whenView struct {
 	IsTeam bool
 	Zone   string
 	File   string
+	// Variables have the values of the schedule. Those of the draft are only for trials.
+	Variables []client.Variable
 	// Warning is the key of a text that says why the job does not suit the choice. It may be empty.
 	Warning string
 }
@@ -83,12 +87,35 @@ func (e *editor) showWhen(every field, mode plugins.LoadMode) *whenView {
 			v.Warning = "when.needsSync"
 		}
 	case schedule.isChosen:
-		v.Choice = whenScheduled
+		v.Choice, v.Variables = whenScheduled, e.scheduledVariables()
 		if isFullCopy && (mode == plugins.LoadEmpty || mode == plugins.LoadAppend) {
 			v.Warning = "when.warn." + string(mode)
 		}
 	}
 	return v
+}
+
+// takeScheduledParams lets the trials of a page that has just opened begin with the values of the job's schedule.
+func (e *editor) takeScheduledParams() {
+	if e.draft.File() == "" {
+		return
+	}
+	o, _ := e.client.InstalledScheduleOptions(e.ctx, filepath.Join(e.jobs.Name(), e.draft.File())) // the page then asks for values
+	for name, value := range o.Params {
+		e.draft.SetParam(name, value)
+	}
+}
+
+// scheduledVariables proposes a value from a trial only if the schedule has none, and if it follows the clock.
+func (e *editor) scheduledVariables() []client.Variable {
+	f, _ := e.scheduleFormOf(e.draft.File(), []byte(e.text.String())) // the installation meets the same error
+	trials := e.draft.Params(e.text)
+	for i, v := range f.Variables {
+		if !v.IsSet && !v.IsSecret && strings.Contains(trials[v.Name], "${") {
+			f.Variables[i].Value = trials[v.Name]
+		}
+	}
+	return f.Variables
 }
 
 func (e *editor) proposedInterval() string {
@@ -127,13 +154,14 @@ func (c *call) scheduleDraft(e *editor) error {
 	if err := e.save(); err != nil {
 		return err
 	}
-	if s := e.schedule().installed; s != nil && s.InFile { // the server takes it from the saved text
-		return c.showJob(e.file())
-	}
-	o := c.scheduleOptions(e.file())
-	o.Submit, o.Params = c.r.PathValue("backend") == "cluster", e.draft.Params(e.text)
-	if _, err := c.client.InstallSchedule(c.ctx, e.name(), o); err != nil {
+	f, err := c.savedScheduleForm(e.file())
+	if err != nil {
 		return err
 	}
-	return c.showJob(e.file())
+	if f.InFile { // the server takes it from the saved text
+		return c.showJob(e.file())
+	}
+	o := c.postedOptions(f)
+	o.Submit = f.Submit || c.r.PathValue("backend") == "cluster" // only the page of the job shows that choice
+	return c.installAndShow(e.file(), o)
 }

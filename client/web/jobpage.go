@@ -44,6 +44,10 @@ type jobView struct {
 	Notices       *jobNotices
 	// Planned is nil without a team.
 	Planned *plannedRuns
+	// Form is nil for a user who cannot change the schedule.
+	Form *scheduleForm
+	// IsRetired says that the user has just retired the job.
+	IsRetired bool
 }
 
 // HasBegunRuns reports whether the scheduler knows a run with a folder. The list of runs may be older than that run.
@@ -112,7 +116,13 @@ func (c *call) jobPage() (err error) {
 	if c.isFragment() {
 		return c.fragment("job.live", v)
 	}
-	v.Notices = c.noticesOf(v.File)
+	v.Notices, v.IsRetired = c.noticesOf(v.File), c.r.URL.Query().Has("retired")
+	if !v.ReadOnly {
+		v.Form, _ = c.savedScheduleForm(v.File) // the installed schedule shows the same error
+	}
+	if v.Form != nil && c.team != nil {
+		c.addOthers(v.Form, v.File)
+	}
 	return c.page(view{Title: v.Name, Section: "jobs", Template: "job", Data: v})
 }
 

@@ -8,7 +8,6 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"sync/atomic"
@@ -170,12 +169,7 @@ func TestJobPageListsTheLoadsOfOtherMachines(t *testing.T) {
 }
 
 func TestJobPageShowsTheSchedule(t *testing.T) {
-	bin := t.TempDir()
-	const privateCrontab = "#!/bin/sh\ntouch \"$HOME/table\"\nif [ \"$1\" = - ]; then cat >\"$HOME/table\"; else cat \"$HOME/table\"; fi\n"
-	if err := os.WriteFile(filepath.Join(bin, "crontab"), []byte(privateCrontab), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	u := newTestUI(t, func(o *Options) { o.Client.Environ = append(o.Client.Environ, "PATH="+bin+":/usr/bin:/bin") })
+	u := newTestUI(t, withPrivateCrontab(t))
 	file := u.csvJob("orders", "1\n")
 	u.post("/job/schedule", url.Values{"file": {"orders.json"}, "at": {"soon"}}).want(400, "soon")
 	u.post("/job/schedule", url.Values{"file": {"orders.json"}, "at": {"5 3 * * *"}}).want(200, "5 3 * * *", "--scheduled", "--install", "cron --state-dir "+u.options.Client.StateDir)

@@ -2,6 +2,7 @@ package web
 
 import (
 	"context"
+	"slices"
 
 	"github.com/weft-hadoop/weft/client"
 )
@@ -31,7 +32,22 @@ func (c *call) showRetirement(ctx context.Context, removes bool) error {
 	if err != nil {
 		return err
 	}
+	hasHadSchedule := slices.ContainsFunc(report.Items, func(item client.Leftover) bool { return item.Where == "scheduler" })
+	isComplete := len(report.Problems) == 0 && !slices.ContainsFunc(report.Items, func(item client.Leftover) bool { return item.Stays != "" })
+	if removes && c.team != nil {
+		if err := c.team.dispatcher.ReadSchedules(); err != nil {
+			c.team.OnProblem(err) // the job is retired all the same
+		}
+	}
+	if removes && hasHadSchedule && isComplete { // the open page still shows the schedule
+		return c.redirect(jobLink(c.r.PostFormValue("file")) + "&retired")
+	}
 	more := max(len(report.Items)-someLeftovers, 0)
 	report.Items = report.Items[:len(report.Items)-more]
-	return c.fragment("job.retirement", retirementView{report, c.r.PostFormValue("file"), c.r.PostFormValue("seen"), more})
+	file := c.r.PostFormValue("file")
+	seen := c.r.PostFormValue("seen")
+	if removes { // the file may have lost its schedule
+		seen = c.listFile(file, listedFile{}).Digest
+	}
+	return c.fragment("job.retirement", retirementView{report, file, seen, more})
 }

@@ -1,11 +1,13 @@
 package web
 
 import (
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
@@ -18,6 +20,12 @@ type scheduleView struct {
 	// Command installs a planned schedule, and Submits says that this runs the job on the cluster.
 	Command string
 	Submits bool
+	// Variables are those of an installed schedule, and Fields the ones that were posted for a planned one.
+	Variables   []client.Variable
+	Fields      map[string]string
+	HidesValues bool
+	// Children are the job files that wait for this one.
+	Children []string
 }
 
 // installedSchedule is loaded after the page, because it asks cron and systemd.
@@ -30,7 +38,19 @@ func (c *call) installedSchedule() error {
 	if err != nil {
 		return err
 	}
-	return c.fragment("schedule.installed", scheduleView{Schedule: s, Job: file, CanChange: !c.rights().ReadOnly, IsTeam: c.team != nil})
+	v := scheduleView{Schedule: s, Job: file, CanChange: !c.rights().ReadOnly, IsTeam: c.team != nil, HidesValues: !c.seesValues()}
+	if s == nil {
+		return c.fragment("schedule.installed", v)
+	}
+	f, err := c.savedScheduleForm(file.File)
+	if err != nil {
+		return err
+	}
+	v.Variables = slices.DeleteFunc(f.Variables, func(v client.Variable) bool { return !v.IsSet })
+	if c.team != nil {
+		v.Children = c.team.dispatcher.Children(file.File)
+	}
+	return c.fragment("schedule.installed", v)
 }
 
 // planSchedule shows the entry for a time, and the command that installs it.
@@ -39,37 +59,42 @@ func (c *call) planSchedule() error {
 	if err != nil {
 		return err
 	}
-	path := filepath.Join(c.jobs.Name(), file.File)
-	o := c.scheduleOptions(file.File)
-	s, err := c.client.PlanSchedule(path, o)
+	f, err := c.savedScheduleForm(file.File)
 	if err != nil {
 		return err
 	}
-	return c.fragment("schedule.planned", scheduleView{Schedule: s, Job: file, Command: c.installCommand(path, s, o.Submit), Submits: o.Submit})
-}
-
-func (c *call) scheduleOptions(file string) client.ScheduleOptions {
-	o := client.ScheduleOptions{At: c.r.PostFormValue("at"), Scheduler: client.Scheduler(c.r.PostFormValue("scheduler")), Submit: c.r.PostFormValue("submit") != ""}
-	if c.team == nil {
-		return o
+	path, o := filepath.Join(c.jobs.Name(), file.File), c.postedOptions(f)
+	s, err := c.client.PlanSchedule(path, o)
+	if err != nil {
+		return c.withVariableHint(err)
 	}
-	o.Scheduler = client.Server
-	o.Zone = strings.TrimSpace(c.r.PostFormValue("zone"))
-	if old := c.team.dispatcher.Job(file).Schedule; old != nil { // only weft schedule sets these
-		o.Params = old.Params
-		o.Dialect = old.Dialect
-		o.Strict = old.Strict
+	v := scheduleView{Schedule: s, Job: file, Command: c.installCommand(path, s, o), Submits: o.Submit, Fields: map[string]string{}}
+	for name := range c.r.PostForm {
+		if strings.HasPrefix(name, variableField) {
+			v.Fields[name] = c.r.PostForm.Get(name)
+		}
 	}
-	return o
+	return c.fragment("schedule.planned", v)
 }
 
 func (c *call) installSchedule() error {
-	file, _, err := c.seenFile()
+	file, text, err := c.seenFile()
 	if err != nil {
 		return err
 	}
-	if _, err := c.client.InstallSchedule(c.ctx, filepath.Join(c.jobs.Name(), file), c.scheduleOptions(file)); err != nil {
+	f, err := c.scheduleFormOf(file, text)
+	if err != nil {
 		return err
+	}
+	if after := c.postedParents(f); c.team != nil && (f.InFile || len(after) > 0) {
+		return c.writeSchedule(file, f, after)
+	}
+	return c.installAndShow(file, c.postedOptions(f))
+}
+
+func (c *call) installAndShow(file string, o client.ScheduleOptions) error {
+	if _, err := c.client.InstallSchedule(c.ctx, filepath.Join(c.jobs.Name(), file), o); err != nil {
+		return c.withVariableHint(err)
 	}
 	return c.showJob(file)
 }
@@ -79,22 +104,54 @@ func (c *call) removeSchedule() error {
 	if err != nil {
 		return err
 	}
+	f, err := c.savedScheduleForm(file.File)
+	if err == nil && f.InFile {
+		err = c.removeStartsInFile()
+	}
+	if err != nil {
+		return err
+	}
 	if _, err := c.client.RemoveSchedule(c.ctx, filepath.Join(c.jobs.Name(), file.File)); err != nil {
 		return err
 	}
 	return c.showJob(file.File)
 }
 
+// removeStartsInFile also works for a job with mistakes.
+func (c *call) removeStartsInFile() error {
+	file, text, err := c.seenFile()
+	if err != nil {
+		return err
+	}
+	if err := schedules.RefuseIfParent(filepath.Join(c.jobs.Name(), file)); err != nil {
+		return err
+	}
+	d, t, err := c.client.OpenDraft(file, text)
+	if err != nil {
+		return err
+	}
+	if err := changeSchedule(d, t, schedules.NoStarts()); err != nil {
+		return err
+	}
+	return c.saveDraft(d, file, t)
+}
+
 // installCommand returns "" for a CronJob. It has the flags of this server, so that scheduled runs find the same positions.
-func (s *Server) installCommand(path string, planned *client.Schedule, submits bool) string {
+func (s *Server) installCommand(path string, planned *client.Schedule, chosen client.ScheduleOptions) string {
 	if planned.Scheduler == client.CronJob {
 		return ""
 	}
 	o := s.options.Client
 	words := []string{"weft", "schedule", job.ShellWord(path), "--install"}
 	flags := []string{"--at", planned.At, "--for", string(planned.Scheduler), "--zone", planned.Zone,
-		"--principal", o.Principal, "--keytab", absolute(o.Keytab), "--proxy-user", o.ProxyUser}
-	if submits {
+		"--principal", o.Principal, "--keytab", absolute(o.Keytab), "--proxy-user", o.ProxyUser, "--dialect", string(chosen.Dialect)}
+	for _, name := range slices.Sorted(maps.Keys(chosen.Params)) {
+		flags = append(flags, "-p", name+"="+chosen.Params[name])
+	}
+	if chosen.Strict {
+		words = append(words, "--strict")
+	}
+	if chosen.Submit {
 		words = append(words, "--submit")
 	} else {
 		flags = append(flags, "--state-dir", absolute(o.StateDir))

@@ -268,9 +268,11 @@ func TestOnlyAnEditorReplacesDays(t *testing.T) {
 	failOn(t, os.WriteFile(lake+"/dt=20200227/old.csv", []byte("a,b\nforeign,0\n"), 0o644))
 	editor.post("/job/schedule/install", editor.formOf("days.json", "at", "0 2 28,29 2 *", "zone", "Asia/Shanghai")).want(303)
 	days := []string{"first", "2020-02-28", "last", "2020-02-29"}
-	operator.post("/job/back-fill", operator.formOf("days.json", days...)).want(303)
-	operator.awaitRuns("days.json", scheduler.Skipped, scheduler.Succeeded)
-	operator.get("/job?file=days.json").want(200, "only an editor can load this day").lacks("replace-days")
+	operator.post("/job/back-fill", operator.formOf("days.json", days...)).want(409, "only an editor can load these days: 2020-02-28.", "Leave out")
+	operator.awaitRuns("days.json")
+	operator.post("/job/back-fill", operator.formOf("days.json", append(days, "skip", "on")...)).want(303)
+	operator.awaitRuns("days.json", scheduler.Succeeded)
+	operator.get("/job?file=days.json").want(200).lacks("replace-days")
 	wantDay("20200227", "foreign")
 	wantDay("20200228", "first")
 
@@ -285,8 +287,8 @@ func TestOnlyAnEditorReplacesDays(t *testing.T) {
 
 	editor.writeJob("in.csv", "renamed,b\nthird,3\n") // the condition has lost its column
 	editor.post("/job/back-fill", replace).want(303)
-	editor.awaitRuns("days.json", scheduler.Skipped, scheduler.Skipped)
-	editor.get("/job?file=days.json").want(200).lacks("remove its rows")
+	editor.awaitRuns("days.json", scheduler.Succeeded, scheduler.Succeeded)
+	editor.get("/job?file=days.json").want(200, "The day keeps its rows").lacks("remove its rows")
 	wantDay("20200228", "second")
 }
 
@@ -308,7 +310,7 @@ func TestNoStartDoublesAScheduledDay(t *testing.T) {
 
 	day := planned.Format(time.DateOnly)
 	editor.post("/job/back-fill", editor.formOf("days.json", "first", day, "last", day, "replace", "1")).want(303)
-	editor.awaitRuns("days.json", scheduler.Skipped)
+	editor.awaitRuns("days.json", scheduler.Succeeded)
 	editor.get("/job?file=days.json").want(200, "would be duplicated", "remove its rows")
 }
 

@@ -168,9 +168,9 @@ func TestOneActionRepairsManyJobs(t *testing.T) {
 
 	day := s.planned.AddDate(0, 0, -2).Format(time.DateOnly)
 	operator.post("/jobs/back-fill", url.Values{"others": operator.chooseAll("/")["others"], "first": {day}, "last": {day}, "replace": {"1"}}).
-		want(200, "Done for 2 of 4", "no date variable")
-	operator.awaitRuns("shop/a.json", scheduler.Succeeded, scheduler.Succeeded, scheduler.Skipped)
-	operator.awaitRuns("shop/b.json", scheduler.Succeeded, scheduler.Succeeded, scheduler.Skipped)
+		want(200, "Done for 0 of 4", "no date variable", "only an editor can load these days: "+day)
+	operator.awaitRuns("shop/a.json", scheduler.Succeeded, scheduler.Succeeded)
+	operator.awaitRuns("shop/b.json", scheduler.Succeeded, scheduler.Succeeded)
 	s.wantRows("a", 2)
 	s.wantRows("b", 2)
 	s.wantRows("whole", 4)

@@ -173,17 +173,7 @@ func (c *call) backFillJobs() error {
 		case j.IgnoresDate:
 			return c.leftAlone("many.noDate"), nil
 		}
-		added := 0
-		err := c.team.dispatcher.Change(func(m *scheduler.Machine, now time.Time) (err error) {
-			if err := c.refuseIfRunsElsewhere(m.Job(j.File)); err != nil {
-				return err
-			}
-			added, err = m.BackFill(now, j.File, days)
-			if err != nil {
-				return c.refusal(http.StatusBadRequest, "backfill.refused", "", c.inWords(err))
-			}
-			return nil
-		})
+		added, err := c.addBackFill(j.File, days, false)
 		if added == 0 {
 			return c.leftAlone("backfill.nothing"), err
 		}

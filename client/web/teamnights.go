@@ -103,6 +103,7 @@ func (c *call) homeJobs(now time.Time) (jobs []*homeJob, days []time.Time, g gap
 		j.fill(days[0])
 	}
 	c.addCauses(jobs)
+	c.markBroken(jobs)
 	return jobs, days, g
 }
 

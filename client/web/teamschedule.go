@@ -2,11 +2,14 @@ package web
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/client/internal/team/dispatch"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
@@ -65,6 +68,13 @@ func (c *call) plannedRunOf(r *scheduler.Run) plannedRun {
 	case r.Code == "" || r.State.IsActive():
 	case r.State == scheduler.Skipped && r.NeedsEmpty && r.Code == errcode.Exists:
 		shown.Why = c.text("planned.hasRows")
+	case r.State == scheduler.Skipped && r.ByHand && r.Kind == scheduler.Scheduled && !r.HasBegun:
+		shown.Why = c.text("planned.notFollowed")
+	case r.State == scheduler.Succeeded:
+		shown.Why = c.text("planned.notRepeated")
+		if c.seesValues() {
+			shown.Why += "\n" + c.explainedText(causeOfPlanned(r), r.Cause)
+		}
 	case r.State == scheduler.Skipped && r.Code == errcode.Exists && !c.seesValues():
 		shown.Why = c.text("named.isLoaded")
 	default: // the page of the run lacks the cause of a refused start
@@ -167,29 +177,51 @@ func (c *call) runLatest() error {
 }
 
 func (c *call) backFill() error {
-	if err := c.needEditorUnlessOnly("file", "seen", "first", "last"); err != nil {
+	if err := c.needEditorUnlessOnly("file", "seen", "first", "last", "skip"); err != nil {
 		return err
 	}
-	if _, _, err := c.seenFile(); err != nil {
+	file, _, err := c.seenFile()
+	if err != nil {
 		return err
 	}
 	days, err := c.backFillDays()
 	if err != nil {
 		return err
 	}
-	return c.commandScheduler(func(m *scheduler.Machine, now time.Time, file string) error {
-		if err := c.refuseIfRunsElsewhere(m.Job(file)); err != nil {
-			return err
-		}
-		added, err := m.BackFill(now, file, days)
-		if err != nil {
-			return c.refusal(http.StatusBadRequest, "backfill.refused", "", c.inWords(err))
-		}
-		if added == 0 {
-			return c.refusal(http.StatusConflict, "backfill.nothing", "")
-		}
-		return nil
-	})
+	if err := c.team.dispatcher.ReadSchedules(); err != nil {
+		return err
+	}
+	added, err := c.addBackFill(file, days, c.r.PostFormValue("skip") != "")
+	if err != nil {
+		return err
+	}
+	if added == 0 {
+		return c.refusal(http.StatusConflict, "backfill.nothing", "")
+	}
+	return c.redirect(jobLink(file))
+}
+
+// addBackFill is dispatch.Dispatcher.BackFill with refusals in the language of the user.
+func (c *call) addBackFill(file string, days scheduler.Days, skipsFilled bool) (added int, _ error) {
+	if err := c.refuseIfRunsElsewhere(c.team.dispatcher.Job(file)); err != nil {
+		return 0, err
+	}
+	added, err := c.team.dispatcher.BackFill(c.ctx, file, days, skipsFilled)
+	if _, isOfRange := errors.AsType[*dispatch.RangeError](err); isOfRange {
+		return 0, c.refusal(http.StatusBadRequest, "backfill.refused", "", c.inWords(err))
+	}
+	filled, isFilled := errors.AsType[*dispatch.FilledError](err)
+	if !isFilled {
+		return added, err
+	}
+	hint := "backfill.filledHint"
+	if filled.Others == 0 {
+		hint = "backfill.allFilledHint"
+	}
+	if c.isAPI() {
+		hint = "api.filledHint"
+	}
+	return 0, c.refusal(http.StatusConflict, "backfill.filled", hint, strings.Join(filled.Days, ", "))
 }
 
 // backFillDays reads the form of a back-fill.

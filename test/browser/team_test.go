@@ -201,12 +201,7 @@ func TestJobWaitsForItsParentOnItsPage(t *testing.T) {
 	m.addJob("sales", "ordres", "")
 	m.addJob("report", "sales", "")
 	m.scheduleSince(0, []string{"sales"})
-	edit := func(name, old, text string) {
-		before, err := os.ReadFile(filepath.Join(m.jobs, name))
-		m.must(err)
-		m.write("jobs/"+name, strings.Replace(string(before), old, text, 1))
-	}
-	edit("report.json", `"job"`, `"schedule": {"after": ["sales.json"]}, "job"`)
+	m.editJob("report.json", `"job"`, `"schedule": {"after": ["sales.json"]}, "job"`)
 	m.serve()
 	editor := m.logIn("editor")
 	editor.Go("/job?file=sales.json")
@@ -222,13 +217,13 @@ func TestJobWaitsForItsParentOnItsPage(t *testing.T) {
 	editor.Audit()
 	editor.Language("en")
 
-	edit("sales.json", "ordres", "orders")
+	m.editJob("sales.json", "ordres", "orders")
 	editor.Go("/job?file=sales.json")
 	editor.Click("#run-now")
 	m.await("both jobs", func() bool { return m.succeeded() == 2 && m.hasRows("report", 300) })
 	editor.Go("/job?file=sales.json")
 	editor.Wait(query("#remove-schedule"))
-	edit("report.json", "sales.json", "gone.json")
+	m.editJob("report.json", "sales.json", "gone.json")
 	m.await("the refusal", func() bool {
 		editor.Go("/job?file=report.json")
 		return editor.Count("#schedule-fault") == 1

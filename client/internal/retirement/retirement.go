@@ -3,16 +3,13 @@ package retirement
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/am/retire"
 	"github.com/weft-hadoop/weft/client/internal/identity"
 	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/runhandle"
-	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
@@ -112,35 +109,6 @@ func (r *retirement) addProblem(what string, err error) {
 	if text := r.op.Mask.Text(what + ": " + err.Error()); !slices.Contains(r.report.Problems, text) {
 		r.report.Problems = append(r.report.Problems, text)
 	}
-}
-
-// unschedule removes the entries of cron and systemd whose files have the job.
-func (r *retirement) unschedule(ctx context.Context) error {
-	env := r.op.Env
-	for _, by := range []schedules.Scheduler{schedules.Systemd, schedules.Cron} {
-		names, _ := schedules.SchedulerOf(env, by).Names(ctx) // a scheduler that does not work starts no job
-		slices.Sort(names)
-		for _, name := range slices.Compact(names) {
-			s, err := schedules.Find(ctx, env, by, name)
-			if err != nil {
-				return err
-			}
-			if s == nil {
-				continue
-			}
-			file := strings.Trim(s.File, `'"`)
-			if j, err := jobload.Load(env, file, jobload.Options{}); err != nil || !r.isOwn(j.Spec) {
-				continue
-			}
-			r.add(retire.Item{Where: "scheduler", What: "schedule", Name: fmt.Sprintf("%s in %s, at %s", file, by, s.At)})
-			if r.o.Remove {
-				if _, err := schedules.Remove(ctx, env, file); err != nil {
-					return err
-				}
-			}
-		}
-	}
-	return nil
 }
 
 func (r *retirement) killRuns(ctx context.Context) error {

@@ -61,6 +61,8 @@ type Schedule struct {
 	Notes     []string
 
 	ofServer *scheduler.Schedule
+	// command has the words of an entry in cron or systemd.
+	command []string
 }
 
 // Plan returns the schedule of a job file, and installs nothing.
@@ -190,7 +192,7 @@ func Find(ctx context.Context, env *operation.Env, by Scheduler, name string) (*
 	}
 	s := newSchedule(env, by, name, at)
 	s.Text = secrettext.MaskLine(text) // the user may have added a password
-	s.File = schedule.FileIn(s.Text)
+	s.File, s.command = schedule.FileIn(s.Text), schedule.CommandIn(text)
 	return s, nil
 }
 
@@ -204,6 +206,9 @@ func Install(ctx context.Context, env *operation.Env, file string, o Options) (_
 		return nil, err
 	}
 	s, entry, err := planSchedule(env, file, o)
+	if err == nil && s.Scheduler != Server {
+		err = RefuseIfParent(file)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -242,6 +247,9 @@ func Remove(ctx context.Context, env *operation.Env, file string) (removed bool,
 			err = refusal
 		}
 		return removed, err
+	}
+	if err := RefuseIfParent(file); err != nil {
+		return false, err
 	}
 	wasOnServer, err := setServerSchedule(file, nil)
 	if err != nil {

@@ -3,7 +3,6 @@ package schedules
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/weft-hadoop/weft/client/internal/apierror"
@@ -11,8 +10,6 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
-	"github.com/weft-hadoop/weft/internal/jobfile"
-	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 )
 
 // The server of a team reads its schedules from a file in its job folder. So they can also be changed while it is down.
@@ -83,14 +80,7 @@ func refuseScheduleInFile(file, hint string) error {
 	if err != nil {
 		return err
 	}
-	if _, _, isFound := team.FolderOf(file); !isFound {
-		return nil
-	}
-	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() { // a pipe cannot be read again
-		return nil
-	}
-	text, _ := diag.ReadAtMost(file, diag.MaxFileBytes)
-	if s, _ := jobfile.ReadSchedule(file, text, nil); !s.HasStarts() { // whoever loads the file reports its mistakes
+	if _, _, isFound := team.FolderOf(file); !isFound || !scheduleInFile(file).HasStarts() {
 		return nil
 	}
 	return apierror.Usage("schedule "+file, hint, "the job file has its own schedule, which the server of its team follows")

@@ -114,7 +114,7 @@ func continueTeam(t *testing.T, release syncrig.Release) {
 	r.says(0, "", []string{"schedule", "files.json", "--for=server", "--at=0 2 29 2 *", "--zone=UTC", "--install"})
 	s.backFill("files.json", "2016-02-29", "2016-02-29", "replace", "1")
 	s.backFill("daily.json", "2016-02-29", "2016-02-29", "replace", "1")
-	s.awaitRuns(map[string]string{"files.json-at-20160229": "skipped", "daily.json-at-20160229": "skipped"})
+	s.awaitRuns(map[string]string{"files.json-at-20160229": "skipped", "daily.json-at-20160229": "succeeded"})
 	r.target.Expect("SELECT id FROM files", "1")
 	r.target.Expect("SELECT id FROM daily ORDER BY id", "2", "3")
 	r.target.Expect("SELECT id FROM twice ORDER BY id", "2", "3")

@@ -159,6 +159,10 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 		if refused.Code == errcode.Checkpoint { // the rows would be doubled
 			refused.Cause += ". " + reloadAdvice
 		}
+		if r.Repeats == nil { // the scheduler has forgotten that success
+			seen.Code, seen.Cause, seen.Details = refused.Code, refused.Cause, refused.Details
+			return seen
+		}
 	}
 	return refused
 }

@@ -43,7 +43,7 @@ type Dispatcher struct {
 
 	// reading is held while schedules and job files are read. described has the files as they were then.
 	reading   sync.Mutex
-	described map[string]fileStamp
+	described map[string]description
 	inFiles   fileSchedules
 
 	mu      sync.Mutex
@@ -71,7 +71,7 @@ func Open(o Options) (*Dispatcher, error) {
 		return nil, errors.Join(err, lock.Close())
 	}
 	o.Config.Boot = hold.ThisProcess().Machine
-	return &Dispatcher{o: o, lock: lock, wake: make(chan struct{}, 1), described: map[string]fileStamp{}, machine: scheduler.New(o.Config, jobs)}, nil
+	return &Dispatcher{o: o, lock: lock, wake: make(chan struct{}, 1), described: map[string]description{}, machine: scheduler.New(o.Config, jobs)}, nil
 }
 
 func loadJobs(folder team.Folder) (jobs []*scheduler.Job, _ error) {
@@ -200,6 +200,7 @@ func (d *Dispatcher) readSchedules(mustWalk bool) error {
 	for _, file := range slices.Compact(files) {
 		err = errors.Join(err, d.machine.SetSchedule(now(), file, schedules[file]))
 		d.machine.SetFault(file, faults[file])
+		d.machine.SetBroken(file, schedules[file] != nil && d.described[file].isBroken)
 	}
 	return err
 }
@@ -260,6 +261,13 @@ func (d *Dispatcher) Jobs() (jobs []*scheduler.Job) {
 		jobs = append(jobs, d.machine.Job(file))
 	}
 	return jobs
+}
+
+// Children is scheduler.Machine.Children.
+func (d *Dispatcher) Children(file string) []string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.machine.Children(file)
 }
 
 // Problem says why some schedules cannot run at the moment, such as a full disk; nil if all can.

@@ -19,6 +19,16 @@ type fileStamp struct {
 	size, changed, scheduled int64
 }
 
+// description says when describe has last read a job file.
+type description struct {
+	stamp    fileStamp
+	at       time.Time
+	isBroken bool
+}
+
+// brokenPause is the time until a broken file is loaded again. Its repair may be elsewhere, as a missing connection is.
+const brokenPause = 10 * time.Second
+
 func (d *Dispatcher) path(file string) string { return filepath.Join(d.o.Folder.Jobs, file) }
 
 // load loads a job file for a planned run.
@@ -35,24 +45,36 @@ func loadOptions(s *scheduler.Schedule, r scheduler.Run) client.LoadOptions {
 func (d *Dispatcher) describe(file string, s *scheduler.Schedule) (_ scheduler.Facts, isNew bool) {
 	info, err := os.Stat(d.path(file))
 	if err != nil || !info.Mode().IsRegular() || s == nil {
+		d.described[file] = description{isBroken: true}
 		return scheduler.Facts{}, false
 	}
 	stamp := fileStamp{info.Size(), info.ModTime().UnixNano(), s.Since.UnixNano()}
-	if d.described[file] == stamp {
+	if last := d.described[file]; last.stamp == stamp && (!last.isBroken || time.Since(last.at) < brokenPause) {
 		return scheduler.Facts{}, false
 	}
-	d.described[file] = stamp
 	_ = d.o.Versions.AddFromDisk(file) // the page of the versions tries again, and shows the error
 	_ = d.o.Client.ReloadConnections() // the old ones stay, and the page of connections shows the error
 	j, err := d.load(file, s, scheduler.Run{Planned: time.Now()})
+	d.described[file] = description{stamp: stamp, at: time.Now(), isBroken: err != nil}
 	if err != nil {
 		return scheduler.Facts{}, false
 	}
-	facts := scheduler.Facts{IgnoresDate: !j.UsesClock(), HasWindow: j.UsesPreviousStart(), Connections: ConnectionsOf(j.Spec())}
+	facts := scheduler.Facts{IgnoresDate: !j.UsesClock(), HasWindow: j.UsesPreviousStart(), MayAppend: d.mayAppend(j), Connections: ConnectionsOf(j.Spec())}
 	if other, err := d.load(file, s, anyRun()); err == nil {
 		facts.IsStaging, facts.Digest = d.isStaging(j, other), digestOf(other)
 	}
 	return facts, true
+}
+
+// mayAppend returns scheduler.Facts.MayAppend.
+func (d *Dispatcher) mayAppend(j *client.Job) bool {
+	jobs, _ := jobledger.JobsOfRules((*job.Spec)(j.Spec()), d.o.Registry)
+	for _, spec := range jobs {
+		if (jobledger.Options{Spec: spec, Registry: d.o.Registry, Run: "check"}).SecondRun() != jobledger.KeepsRowsOnce {
+			return true
+		}
+	}
+	return false
 }
 
 // isStaging returns scheduler.Facts.IsStaging. It compares the job of today with that of another date.

@@ -108,7 +108,11 @@ func (m *Machine) findWaits(j *Job, now time.Time) {
 		}
 		for _, file := range j.Schedule.After {
 			w := Wait{File: file, Reason: AwaitedHasNoRun}
-			if parent := m.jobs[file]; parent != nil && parent.Schedule != nil {
+			switch parent := m.jobs[file]; {
+			case parent == nil || parent.Schedule == nil:
+			case r.ByHand && r.Kind == Scheduled && !m.takesTurns(j):
+				w = parent.waitOfFollowing()
+			default:
 				sp := r.spanOf(parent.Schedule, j.Schedule)
 				if j.HasWindow && r.Previous.Before(sp.from) { // the run stands for several planned times
 					sp.from = r.Previous
@@ -169,8 +173,9 @@ func (j *Job) lookAtDates(sp span) (w Wait, hasLast bool) {
 func (j *Job) lookAtLatest(sp span) (w Wait, hasLast bool) {
 	w = Wait{File: j.File, Planned: sp.last}
 	for _, r := range j.Runs {
-		isPlanned := r.Kind.IsPlanned() && r.Planned.After(sp.beforeLast)
-		if !isPlanned && (r.Kind != Manual || r.Planned.Before(sp.last)) {
+		isPlanned := r.Kind.IsPlanned() && !r.ByHand && r.Planned.After(sp.beforeLast)
+		isByHand := r.Kind == Manual || r.ByHand && r.State != Skipped
+		if !isPlanned && (!isByHand || r.Planned.Before(sp.last)) {
 			continue
 		}
 		hasLast = true

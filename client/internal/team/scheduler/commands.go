@@ -36,6 +36,8 @@ func (m *Machine) cancel(j *Job, r *Run, now time.Time) {
 	switch {
 	case r.Failures+r.Deaths > 0:
 		m.setState(j, r, Failed, now)
+	case r.Repeats != nil:
+		m.keepSuccess(j, r, Outcome{})
 	case r.Kind == Scheduled && !j.IgnoresDate, r.HasBegun, j.HasWindow: // its rows may be missing
 		m.setState(j, r, Killed, now)
 	default:
@@ -63,7 +65,7 @@ func (m *Machine) Watch(now time.Time, file string, connections []string, starte
 		j = m.change(file)
 		j.Connections = connections
 		r = &started
-		r.Planned = now
+		r.Planned, r.ByHand = now, r.Kind == Manual
 		j.Runs = append(j.Runs, r)
 	}
 	r.Failures = 0

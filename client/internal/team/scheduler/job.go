@@ -29,6 +29,10 @@ type Job struct {
 	First time.Time `json:"first,omitzero"`
 	// ChildSince is when the schedule got its first parent. The job need not read their earlier loads.
 	ChildSince time.Time `json:"child_since,omitzero"`
+	// Followed is the end of the last start by hand of a parent that the job has dealt with. See byhand.go.
+	Followed time.Time `json:"followed,omitzero"`
+	// IsBroken says that the job has a schedule, but that its file does not load. So its next start will fail.
+	IsBroken bool `json:"-"`
 	// Fault says why the server has not taken over the schedule in the job file.
 	Fault string `json:"-"`
 	Facts
@@ -44,6 +48,8 @@ type Facts struct {
 	HasWindow bool `json:"has_window,omitempty"`
 	// IsStaging says that each run reads other rows, and first empties the same target. See staging.go.
 	IsStaging bool `json:"staging,omitempty"`
+	// MayAppend says that a second run could add the same rows again.
+	MayAppend bool `json:"may_append,omitempty"`
 	// Digest is the same for job files that read the same rows and write them to the same place.
 	Digest string `json:"digest,omitempty"`
 	// Connections name the servers of its source and its target, each once.
@@ -102,6 +108,12 @@ type Run struct {
 	// NeedsEmpty says that the run must not begin if its target has rows. Again, if set, repeats a run that has succeeded.
 	NeedsEmpty bool   `json:"needs_empty,omitempty"`
 	Again      string `json:"again,omitempty"`
+	// WasEmpty says that the target had no rows when somebody asked for the run. See backfill.go.
+	WasEmpty bool `json:"was_empty,omitempty"`
+	// Repeats is the success whose place the run has taken, until the run ends. It is replaced, and never changed.
+	Repeats *Run `json:"repeats,omitempty"`
+	// ByHand says that a person has started the job, or a job that it follows. See byhand.go.
+	ByHand bool `json:"by_hand,omitempty"`
 
 	// Due is the earliest time of the next start.
 	Due time.Time `json:"due,omitzero"`
@@ -117,7 +129,7 @@ type Run struct {
 	IsLate bool `json:"late,omitempty"`
 	// IsStopped says that a person has asked for its end, so it gets no further try.
 	IsStopped bool `json:"stopped,omitempty"`
-	// Code and Cause describe the last failure. Cause may have values of rows.
+	// Code and Cause describe the last failure, or why a success was not repeated. Cause may have values of rows.
 	Code  string `json:"code,omitempty"`
 	Cause string `json:"cause,omitempty"`
 	// Details belong to that failure. They are replaced, and never changed.

@@ -104,6 +104,7 @@ func (m *Machine) Advance(now time.Time) {
 		if j.PausedBy == "" {
 			m.plan(j, now)
 		}
+		m.followParents(j, now)
 	}
 	turns := m.unreadLoads()
 	for _, t := range turns {
@@ -184,7 +185,11 @@ func (m *Machine) setState(j *Job, r *Run, state State, now time.Time) {
 	r.State = state
 	r.Changed = now
 	r.Waits, r.spans = nil, nil
+	if r.HasBegun {
+		j.trustTarget()
+	}
 	if state.IsFinal() {
+		r.Repeats = nil
 		j.forgetOldRuns(now)
 	}
 }

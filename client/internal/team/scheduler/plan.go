@@ -15,7 +15,7 @@ const maxWaiting = 400
 // SetFacts notes what the text of a job says now.
 func (m *Machine) SetFacts(file string, f Facts) {
 	if j := m.jobs[file]; j == nil || j.IgnoresDate != f.IgnoresDate || j.HasWindow != f.HasWindow || j.IsStaging != f.IsStaging ||
-		j.Digest != f.Digest || !slices.Equal(j.Connections, f.Connections) {
+		j.MayAppend != f.MayAppend || j.Digest != f.Digest || !slices.Equal(j.Connections, f.Connections) {
 		m.change(file).Facts = f
 	}
 }
@@ -101,6 +101,13 @@ func (m *Machine) SetFault(file, fault string) {
 	}
 }
 
+// SetBroken sets Job.IsBroken.
+func (m *Machine) SetBroken(file string, isBroken bool) {
+	if j := m.jobs[file]; j != nil {
+		j.IsBroken = isBroken
+	}
+}
+
 // plan adds a run for each planned time up to now.
 func (m *Machine) plan(j *Job, now time.Time) {
 	s := j.Schedule
@@ -169,6 +176,8 @@ type Days struct {
 	By          string
 	// Replaces also loads the days that have rows.
 	Replaces bool
+	// HasRows has what the caller has found in the targets of the runs from TryBackFill, by their ids. Those with rows are left out.
+	HasRows map[string]bool
 }
 
 // BackFill adds a run for each planned time in some days, and starts their waiting retries. It returns the number of both.
@@ -209,7 +218,9 @@ func (m *Machine) addBackFill(j *Job, added []*Run, days Days, now time.Time) in
 	for _, r := range retries {
 		r.Due = now
 	}
+	added = slices.DeleteFunc(added, func(r *Run) bool { return days.HasRows[r.ID] })
 	for _, r := range added {
+		_, r.WasEmpty = days.HasRows[r.ID]
 		j.put(r)
 	}
 	return len(added) + len(retries)
@@ -260,10 +271,10 @@ func (m *Machine) RunLatest(now time.Time, file, by string) bool {
 	latest := j.Schedule.Last(now)
 	if j.HasWindow {
 		for _, r := range m.repeatWindows(j, now, by, j.IsOwed) {
-			r.IsWanted = true
+			r.IsWanted, r.ByHand = true, true
 		}
 	} else if r := j.backFillOf(latest, Days{By: by}, now); r != nil {
-		r.IsLatest = true
+		r.IsLatest, r.ByHand = true, true
 		j.put(r)
 	}
 	latestID := j.runID(latest)
@@ -288,6 +299,7 @@ func (j *Job) backFillOf(planned time.Time, days Days, now time.Time) *Run {
 			return nil
 		}
 		r.NeedsEmpty = old.NeedsEmpty || old.Again != ""
+		r.Repeats = old.asRepeated()
 		if old.HasBegun {
 			r.HasBegun = true
 			r.Planned = old.Planned

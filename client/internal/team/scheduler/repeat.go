@@ -25,7 +25,8 @@ func (m *Machine) Repeat(now time.Time, file, by string, since time.Time) (ready
 // retryOf returns a new try of a run. It replaces no rows, even if an editor has asked the last try for that.
 func (j *Job) retryOf(old *Run, by string, now time.Time) *Run {
 	r := &Run{ID: old.ID, Kind: BackFill, State: Waiting, Planned: old.Planned, Previous: old.Previous, By: by, OnCluster: old.OnCluster,
-		HasBegun: old.HasBegun, NeedsEmpty: old.NeedsEmpty || old.Again != "", IsLatest: old.IsLatest, Due: now, Changed: now}
+		HasBegun: old.HasBegun, NeedsEmpty: old.NeedsEmpty || old.Again != "", WasEmpty: old.WasEmpty, IsLatest: old.IsLatest,
+		ByHand: old.ByHand, Due: now, Changed: now}
 	if j.IgnoresDate {
 		r.Kind = Scheduled
 	}

@@ -55,6 +55,8 @@ func (m *Machine) Report(now time.Time, a Action, o Outcome) {
 	case o.State == Running:
 		m.markRunning(j, r, now)
 	case r.State.IsFinal() && o.State != Succeeded: // nobody has resumed it
+	case o.State == Skipped && r.Repeats != nil:
+		m.keepSuccess(j, r, o)
 	default:
 		if j.HasWindow && o.State == Skipped && r.Again == "" { // no other run loads its window
 			o.State = Failed

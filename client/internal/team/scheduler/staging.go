@@ -78,7 +78,7 @@ func (t turn) readerID() string {
 	if t.load.Kind.IsPlanned() {
 		return t.child.runID(t.load.Planned)
 	}
-	return t.child.runName() + "-after-" + t.load.Planned.UTC().Format("20060102t150405z")
+	return t.child.idAfter(t.load.Planned)
 }
 
 // reader returns a run of the child that still needs the load; nil if there is none.
@@ -113,7 +113,7 @@ func (m *Machine) addReader(t turn, now time.Time) {
 		return
 	}
 	r := &Run{ID: t.readerID(), Kind: Scheduled, State: Waiting, Planned: j.Schedule.In(t.load.Planned), OnCluster: j.Schedule.Submit,
-		Due: now, Changed: now}
+		ByHand: t.load.ByHand && !t.load.Kind.IsPlanned(), Due: now, Changed: now}
 	if old := t.reader(); old != nil {
 		hasTried := !old.Changed.Before(t.load.Changed) && j.Schedule.Next(old.Changed).After(now)
 		if !old.State.IsFinal() || old.isBusy || old.Unsent != "" || hasTried {

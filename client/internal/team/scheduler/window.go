@@ -70,7 +70,7 @@ func (m *Machine) repeatWindows(j *Job, now time.Time, by string, isChosen func(
 	for _, old := range j.Runs {
 		if old.Kind.IsPlanned() && old.State.IsFinal() && old.Unsent == "" && isChosen(old) {
 			repeated = append(repeated, &Run{ID: old.ID, Kind: BackFill, State: Waiting, Planned: old.Planned, Previous: old.Previous, By: by,
-				OnCluster: old.OnCluster, HasBegun: old.HasBegun, Again: old.Again, Due: now, Changed: now})
+				OnCluster: old.OnCluster, HasBegun: old.HasBegun, Again: old.Again, Repeats: old.asRepeated(), Due: now, Changed: now})
 		}
 	}
 	for _, r := range repeated {
