@@ -3,6 +3,7 @@ package draft
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net/url"
 	"path"
 	"slices"
@@ -18,6 +19,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/outline"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -83,7 +85,7 @@ func (d *Draft) TargetPlace(ctx context.Context, t *jobtext.Text) (place TargetP
 	}
 	place.Tables, err = d.listTables(ctx, t, "writer", place.Schema)
 	isCreated := t.Get(jobtext.ContentPath("writer", "parameter", "path")) != nil || d.plugin(t, "writer").Name == "sqlite"
-	if err != nil && isCreated && plugins.ReasonOf(err) == plugins.ReasonNotFound {
+	if err != nil && isCreated && plugins.ReasonOf(err) == plugins.ReasonNotFound && !errors.Is(err, sqldriver.ErrNoFolder) {
 		return TargetPlace{IsMissing: true}, nil
 	}
 	return place, err

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -36,15 +37,27 @@ func createFile(path string) error {
 	return f.Close()
 }
 
-// isMissingFile reports whether a file does not exist, but its folder does.
 func isMissingFile(path string) bool {
 	creating.Lock()
 	defer creating.Unlock()
-	if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
-		return false
+	_, err := os.Lstat(path)
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// ErrNoFolder says that the folder of a database file is missing. No run creates that folder.
+var ErrNoFolder = errors.New("its folder does not exist")
+
+// checkFolder refuses a database file whose folder is missing.
+func (s *System) checkFolder(t sqlconn.Target) error {
+	if !s.URLs.IsFile {
+		return nil
 	}
-	folder, err := os.Stat(filepath.Dir(path))
-	return err == nil && folder.IsDir()
+	folder := filepath.Dir(t.Addresses[0])
+	if _, err := os.Stat(folder); !errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Err: ErrNoFolder,
+		Hint: "correct the path, or create the folder " + folder + " on the machine that runs the job"}
 }
 
 // Prepare implements plugins.Committer.

@@ -89,6 +89,9 @@ func (s *rowSource) connect(ctx context.Context, endpoint int) (*conn, error) {
 }
 
 func (s *rowSource) dial(ctx context.Context, t sqlconn.Target, login sqlconn.Login) (*conn, error) {
+	if err := s.system.checkFolder(t); err != nil {
+		return nil, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, login.ConnectTimeout)
 	defer cancel()
 	pool, err := s.system.Open(t, login, false)

@@ -121,6 +121,9 @@ func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address str
 	if err != nil {
 		return nil, err
 	}
+	if err := d.checkFolder(t); err != nil {
+		return nil, err
+	}
 	if d.standsIn = d.createsFile && isMissingFile(address); d.standsIn {
 		t.Addresses = []string{inMemory}
 	}
