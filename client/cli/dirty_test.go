@@ -54,7 +54,7 @@ func TestDirtyExports(t *testing.T) {
 	}
 	weft(t, nil, "dirty", "r1", "--state-dir", state, "--export", lines).want(t, 2, "the file exists")
 	table := dir + "/rows.csv"
-	exported := weft(t, nil, "dirty", "r1", "--state-dir", state, "--export", table).want(t, 0, "2 rows in "+table, "1 row could not be read")
+	exported := weft(t, nil, "dirty", "r1", "--state-dir", state, "--export", table).want(t, 0, "3 rows in "+table)
 	if strings.Contains(exported.stdout+exported.stderr, "formulas") {
 		t.Errorf("a warning about a file without formulas: %s%s", exported.stdout, exported.stderr)
 	}
@@ -76,11 +76,11 @@ func TestDirtyReplay(t *testing.T) {
 		t.Fatal(err)
 	}
 	weft(t, nil, "run", job, "--run-id", "unrepaired", "--state-dir", state).want(t, 3, "E4001")
-	write(t, file, strings.ReplaceAll(string(text), "\x01", " "))
+	write(t, file, strings.NewReplacer("\x01", " ", `"300"`, `"30"`).Replace(string(text)))
 	weft(t, nil, "dirty", "r1", "--state-dir", state, "--replay", "--export", file).want(t, 0, "exists and was not changed")
-	weft(t, nil, "run", job, "--run-id", "repaired", "--state-dir", state).want(t, 0, "2 read, 2 written, 0 dirty")
+	weft(t, nil, "run", job, "--run-id", "repaired", "--state-dir", state).want(t, 0, "3 read, 3 written, 0 dirty")
 	all := strings.Join(linesOf(t, dir+"/out/part-*"), "\n") + "\n"
-	for _, row := range []string{"1\x01good\x017\n", "2\x01a b\x017\n", "3\x01say \" \"\x01\\N\n", "5\x01"} {
+	for _, row := range []string{"1\x01good\x017\n", "2\x01a b\x017\n", "3\x01say \" \"\x01\\N\n", "4\x01fine\x0130\n", "5\x01"} {
 		if !strings.Contains(all, row) {
 			t.Errorf("row %q is not in %q", row, all)
 		}

@@ -45,9 +45,9 @@ func TestReplayNamesTheRowsThatAnEditedFileLacks(t *testing.T) {
 	state, dir, _ := refusing(t, "")
 	file := dir + "/rows.csv"
 	replay := func(flags ...string) ran {
-		return weft(t, nil, append([]string{"dirty", "r1", "--state-dir", state, "--replay", "--export", file}, flags...)...)
+		return weft(t, nil, append([]string{"dirty", "r1", "--state-dir", state, "--replay", "--export", file, "--code=delimiter"}, flags...)...)
 	}
-	replay("--code=delimiter", "--limit=1").want(t, 0, "1 row in")
+	replay("--limit=1").want(t, 0, "1 row in")
 	edited := editFile(t, file, "\x01", " ")
 	replay().want(t, 2, "lacks 1 dirty row", dir+"/rows-replay.json", dir+"/rows-2-replay.json")
 	editFile(t, dir+"/rows-2.csv", "\x01", " ")
@@ -83,4 +83,20 @@ func TestReplayRefusesTheFileOfAnEarlierTry(t *testing.T) {
 	n.mirror("copy", "/u", "--upsert", "--run-id=night").want(t, 3, "is planned again")
 	replay("/rows.csv").want(t, 2, "an earlier try")
 	replay("/new.csv").want(t, 0, "1 row in")
+}
+
+func TestReplayHasTheLinesThatTheReaderHasRefused(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	source := write(t, n.dir+"/t.csv", "id,n,m,day,note\n1,1,1,13/01/2026,a\n2,abc,x,03/04/2026,\n")
+	load := func(run string, flags ...string) ran {
+		n.weft(append([]string{"copy", source, "sqlite://" + n.dir + "/mirror.db/" + run, "--run-id", run, "--error-limit=1",
+			"--reader=fieldTypes.n=bigint", "--reader=fieldTypes.m=bigint"}, flags...)...).want(t, 0, "1 dirty")
+		return n.weft("dirty", run, "--replay", "--export", n.dir+"/"+run+".csv")
+	}
+	load("plain").want(t, 0, "1 row in")
+	editFile(t, n.dir+"/plain.csv", `"2","abc","x","2026-04-03",,`, `"2","5","6","2026-04-03",,`)
+	n.weft("run", n.dir+"/plain-replay.json").want(t, 0, "1 written")
+
+	load("changed", "--column=note=upper(note)").want(t, 2, "nothing to replay", "correct the source")
 }

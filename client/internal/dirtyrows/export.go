@@ -109,12 +109,13 @@ func (d *dirtyRun) export(ctx context.Context, name string) (wrote *Exported, er
 	return wrote, out.Flush()
 }
 
-// writeJSONLines writes rows as they are stored in the run folder.
+// writeJSONLines writes rows as they are stored in the run folder. A line of a file stands for its fields.
 func (w *Exported) writeJSONLines(out *bufio.Writer) func(dirty.Row) error {
 	encoder := json.NewEncoder(out)
 	encoder.SetEscapeHTML(false)
 	return func(r dirty.Row) error {
 		w.Rows++
+		r.Readable = ""
 		return encoder.Encode(r)
 	}
 }
@@ -147,7 +148,7 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *Exported, forPeople bool) func
 				return err
 			}
 		}
-		fields := r.Fields()
+		fields := d.fieldsOf(r)
 		if fields == nil && !forPeople {
 			w.Without++
 			return nil
@@ -156,7 +157,8 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *Exported, forPeople bool) func
 		record := make([]*string, 0, len(header))
 		for i, name := range names {
 			value := fields[name]
-			if value != nil && d.plan.Columns[i].Kind == plugins.KindTimestamp { // kept in UTC, which a text does not say
+			isUnread := r.Stage == dirty.StageRead && name == r.Column
+			if value != nil && d.plan.Columns[i].Kind == plugins.KindTimestamp && !isUnread { // kept in UTC, which a text does not say
 				instant := *value + "Z"
 				value = &instant
 			}
@@ -180,6 +182,24 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *Exported, forPeople bool) func
 		}
 		return write(out, record)
 	}
+}
+
+// fieldsOf returns the values of a row by the columns of the plan, or nil. The fields of a line that the reader has refused
+// have not passed the transforms, and a replay would skip those.
+func (d *dirtyRun) fieldsOf(r dirty.Row) map[string]*string {
+	if r.Value != nil {
+		return r.Fields()
+	}
+	var fields map[string]*string
+	if d.plan.Source != nil || len(d.spec.Transforms) > 0 || json.Unmarshal([]byte(r.Readable), &fields) != nil {
+		return nil
+	}
+	for _, c := range d.plan.Columns {
+		if _, has := fields[c.Name]; !has {
+			return nil
+		}
+	}
+	return fields
 }
 
 // writeInertRecord writes one line, with formulas turned into text.

@@ -127,6 +127,11 @@ func (d *dirtyRun) writeReplay(ctx context.Context, f replayFile, stored map[str
 		if out.Exported, err = d.export(ctx, f.name); err != nil {
 			return nil, err
 		}
+		if out.Rows == 0 && out.Without > 0 {
+			_ = os.Remove(f.name) // it has only a header
+			return nil, apierror.Usage("--replay", "correct the source, and load such rows from there. An export as JSON Lines shows them",
+				"there is nothing to replay: %s could not be read from the source", phrase.Plural(int(out.Without), "row"))
+		}
 	}
 	if f.exists || out.Rows > 0 {
 		if err := d.folder.Notebook().Add(ctx, checkpoint.NoteReplayed); err != nil && !errors.Is(err, fs.ErrExist) {

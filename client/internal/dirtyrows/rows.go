@@ -47,7 +47,11 @@ func List(ctx context.Context, r *runhandle.Run, o Options) (rows *Rows, err err
 		for _, t := range d.tables {
 			rows.Tables = append(rows.Tables, Table{t.table.Name, t.count})
 		}
-		return d.eachRow(ctx, func(row dirty.Row) error { rows.Rows = append(rows.Rows, row); return nil })
+		return d.eachRow(ctx, func(row dirty.Row) error {
+			row.Readable = "" // people see the line itself
+			rows.Rows = append(rows.Rows, row)
+			return nil
+		})
 	})
 	return rows, err
 }
@@ -169,7 +173,6 @@ func (d *dirtyRun) eachRow(ctx context.Context, do func(dirty.Row) error) error 
 	for _, t := range append([]*dirtyRun{d}, d.tables...) {
 		for _, file := range t.files {
 			err := dirty.Each(ctx, t.folder.FS, path.Join(t.folder.DirtyDir(), file), func(r dirty.Row) error {
-				r.Readable = "" // people see the line itself
 				if d.options.Code != "" && r.Code != d.options.Code || d.options.Column != nil && r.Column != *d.options.Column {
 					return nil
 				}

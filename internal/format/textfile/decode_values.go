@@ -64,6 +64,8 @@ type Typing struct {
 	planned []plugins.Column
 	refused plugins.Refusals
 	spare   plugins.Vector
+	// texts shows the batch as it was read. A converter leaves that memory alone until its next call.
+	texts []plugins.Vector
 	// lines holds the lines of the batch, spans where each of them is; last is the
 	// last line of a full batch, which may be a huge one and is not copied.
 	lines []byte
@@ -145,6 +147,7 @@ func rawLine(line []byte) string {
 func (t *Typing) Finish(b *plugins.Batch) {
 	defer func() { t.last = nil }() // it points into the decoder's buffer
 	t.refused.ResetFor(b)
+	t.texts = append(t.texts[:0], b.Columns[:len(t.columns)]...)
 	for i, c := range t.columns {
 		c.Convert(&b.Columns[i], &t.refused)
 	}
@@ -153,9 +156,9 @@ func (t *Typing) Finish(b *plugins.Batch) {
 	}
 	b.Adjusted.Leave(t.refused.Rows())
 	earlier := len(b.Refused)
-	for _, e := range t.refused.Rows() {
-		e.Raw = rawLine(t.line(e.Index))
-		e.Values = t.valuesOf(b, e.Index)
+	values := t.valuesOf(t.refused.Rows())
+	for i, e := range t.refused.Rows() {
+		e.Raw, e.Values = rawLine(t.line(e.Index)), values[i]
 		e.Index = (&plugins.Batch{Refused: b.Refused[:earlier]}).RowNumber(e.Index)
 		b.Refused = append(b.Refused, e)
 	}
@@ -172,15 +175,34 @@ func (t *Typing) Finish(b *plugins.Batch) {
 	b.Rows -= t.refused.Len()
 }
 
-// valuesOf returns the converted values of a refused row as a JSON object. A NULL may stand for a failure, so it is left out.
-func (t *Typing) valuesOf(b *plugins.Batch, row int) string {
-	var columns []plugins.Column
-	var vectors []plugins.Vector
-	for i, c := range t.planned {
-		if !b.Columns[i].IsNull(row) {
-			columns = append(columns, c)
-			vectors = append(vectors, b.Columns[i])
-		}
+// valuesOf returns each refused row as a JSON object with all columns. It has the converted values, and the text of each
+// field that has none. A row is refused only for its first such field, so each column is converted once more.
+func (t *Typing) valuesOf(rows []plugins.RowError) []string {
+	type column struct {
+		texts, values plugins.Vector
+		refused       plugins.Refusals
 	}
-	return plugins.CutRaw(plugins.RawOf(columns, vectors, row))
+	columns := make([]column, len(t.columns))
+	for i := range columns {
+		c, read := &columns[i], &t.texts[i]
+		for _, v := range []*plugins.Vector{&c.texts, &c.values} {
+			v.Reset(read.Kind)
+			v.Text = read.Text
+			for _, e := range rows {
+				v.Append(read, e.Index)
+			}
+		}
+		c.refused.Reset(len(rows))
+		t.columns[i].Convert(&c.values, &c.refused)
+	}
+	objects, shown := make([]string, len(rows)), make([]plugins.Vector, len(columns))
+	for row := range rows {
+		for i := range columns {
+			if shown[i] = columns[i].values; columns[i].refused.Has(row) {
+				shown[i] = columns[i].texts
+			}
+		}
+		objects[row] = plugins.RawOf(t.planned, shown, row)
+	}
+	return objects
 }
