@@ -30,6 +30,14 @@ func (e *RuleEditor) SelectAll(selects bool) error {
 	return exported(e.internal().SelectAll(selects))
 }
 
+// SelectFuture says whether the job takes the tables that the source gets later. The present ones stay as they are.
+func (e *RuleEditor) SelectFuture(selects bool) error {
+	return exported(e.internal().SelectFuture(selects))
+}
+
+// TakesFuture reports whether a rule for "*" takes the tables that the source gets later.
+func (o *Outline) TakesFuture() bool { return jobedit.TakesFuture(o.outline.Rules()) }
+
 // AddPattern adds a rule for a list of names and patterns, as CopyOptions.Tables has them. One that skips comes before
 // all rules that it would otherwise follow in vain. One that selects comes last.
 func (e *RuleEditor) AddPattern(list string, skips bool) error {

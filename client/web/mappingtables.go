@@ -19,6 +19,9 @@ type tablesView struct {
 	Growth           string // of the job
 	Single           string // what a job with one table reads
 
+	// TakesFuture says that the job also takes the tables that the source gets later.
+	TakesFuture bool
+
 	Search, Show, Sort string
 	Rows               []tableRow
 	Page               stepPage
@@ -104,14 +107,19 @@ func (m *mapping) editTables(e *client.RuleEditor, v *tablesView) error {
 	case "choose":
 		return choose([]string{subject})
 	case "chooseFound":
-		if strings.TrimSpace(v.Search) == "" && v.Show == "" {
-			return e.SelectAll(value == "true")
+		isAll := strings.TrimSpace(v.Search) == "" && v.Show == ""
+		if isAll && value != "true" {
+			return e.SelectAll(false)
 		}
 		var labels []string
 		for _, t := range m.found(v) {
-			labels = append(labels, t.Label)
+			if !isAll || !t.IsView {
+				labels = append(labels, t.Label)
+			}
 		}
 		return choose(labels)
+	case "future":
+		return e.SelectFuture(value == "true")
 	case "include", "exclude":
 		return e.AddPattern(value, act == "exclude")
 	case "removeRule":
@@ -206,7 +214,7 @@ func (m *mapping) listRules(v *tablesView) {
 		shown := r.Match[:min(len(r.Match), maxEntries)]
 		v.Rules = append(v.Rules, ruleRow{Rule: r, Index: i, Shown: shown, More: len(r.Match) - len(shown)})
 	}
-	v.Schema = m.text.SourceSchema()
+	v.Schema, v.TakesFuture = m.text.SourceSchema(), m.outline.TakesFuture()
 	if !slices.ContainsFunc(rules, func(r client.Rule) bool { return strings.Join(r.Schemas, ",") != v.Schema }) {
 		v.Schemas = m.source.schemas
 	}

@@ -299,35 +299,6 @@ func (e *RuleEditor) Deselect(labels []string) error {
 	}))
 }
 
-// SelectAll selects or leaves out all tables, also future ones, by the pattern "*".
-func (e *RuleEditor) SelectAll(selects bool) error {
-	_, all, err := e.find(nil)
-	if err != nil {
-		return err
-	}
-	isAll := func(r job.Rule) bool {
-		return !r.Skip && len(r.Schemas) == 0 && slices.Equal(r.Match, []string{job.MatchAll})
-	}
-	switch i := slices.IndexFunc(e.rules, isAll); {
-	case selects && i < 0 && slices.Contains(tables.Schemas(e.rules), ""):
-		err = e.AddPattern(job.MatchAll, false)
-	case !selects && i >= 0 && !hasSettings(e.rules[i]):
-		err = e.RemoveRule(i)
-	}
-	var labels []string
-	for _, t := range all {
-		if !t.IsView || !selects {
-			labels = append(labels, t.Label)
-		}
-	}
-	if err != nil {
-		return err
-	} else if selects {
-		return e.Select(labels)
-	}
-	return e.Deselect(labels)
-}
-
 // AddPattern adds a rule for a list of names and patterns, as copyjob.Options.Tables has them.
 func (e *RuleEditor) AddPattern(list string, skips bool) error {
 	_, _, err := e.find(nil)
