@@ -88,7 +88,7 @@ func (c *call) readJobVersion(file, version string) ([]byte, error) {
 	}
 	content, err := c.jobs.ReadFile(file)
 	switch isMissing := errors.Is(err, fs.ErrNotExist); {
-	case version != "" && (isMissing || err == nil && seenDigest(content) != version):
+	case version != "" && (isMissing || err == nil && c.seenDigest(content) != version):
 		return nil, c.refusal(http.StatusConflict, "api.changed", "api.changedHint", file)
 	case isMissing:
 		return nil, c.refusal(http.StatusNotFound, "api.noFile", "api.listHint", file, apiRoot+"/jobs")
@@ -110,7 +110,7 @@ func (c *call) apiGetJob(in *apiFile) (*apiJobFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &apiJobFile{in.File, text.String(), seenDigest(content)}, nil
+	return &apiJobFile{in.File, text.String(), c.seenDigest(content)}, nil
 }
 
 type apiSaveInput struct {
@@ -146,7 +146,7 @@ func (c *call) apiSaveJob(in *apiSaveInput) (*apiSavedJob, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	return &apiSavedJob{in.File, seenDigest(draft.Stored())}, nil
+	return &apiSavedJob{in.File, c.seenDigest(draft.Stored())}, nil
 }
 
 // apiJobInput names a job.

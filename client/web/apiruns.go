@@ -133,10 +133,12 @@ type apiStartInput struct {
 	LogicalDate   string         `json:"logical_date" doc:"The date or time for which a scheduler runs the job. The run overwrites no rows of a later one."`
 	AllowOlder    bool           `json:"allow_older" doc:"Let the run overwrite the rows of a newer load."`
 	NoCheck       bool           `json:"no_check" doc:"Skip the check of source, target and cluster."`
+	AppendAgain   bool           `json:"append_again" doc:"Start a job that adds rows without a run_id, although an earlier run has added some."`
 }
 
 func (c *call) apiStartRun(in *apiStartInput) (*apiRun, error) {
-	ofOperator := apiStartInput{apiJobInput: apiJobInput{File: in.File, Version: in.Version}, Backend: in.Backend, RunID: in.RunID, NoAttach: in.NoAttach}
+	ofOperator := apiStartInput{apiJobInput: apiJobInput{File: in.File, Version: in.Version}, Backend: in.Backend, RunID: in.RunID, NoAttach: in.NoAttach,
+		AppendAgain: in.AppendAgain}
 	if err := c.needEditorUnlessEqual(*in, ofOperator); err != nil {
 		return nil, err
 	}
@@ -154,8 +156,9 @@ func (c *call) apiStartRun(in *apiStartInput) (*apiRun, error) {
 	if err != nil {
 		return nil, err
 	}
-	run, err := c.start(in.File, j, client.StartOptions{Backend: in.Backend, RunID: in.RunID, NoAttach: in.NoAttach, Again: in.Again,
-		AcceptChanged: in.AcceptChanged, GiveUp: in.GiveUp, LogicalDate: in.LogicalDate, AllowOlder: in.AllowOlder, NoCheck: in.NoCheck})
+	wishes := startWishes{hasOwnRows: len(in.Params) > 0 || in.From+in.Until != "", appendsAgain: in.AppendAgain}
+	run, err := c.checkedStart(in.File, j, client.StartOptions{Backend: in.Backend, RunID: in.RunID, NoAttach: in.NoAttach, Again: in.Again,
+		AcceptChanged: in.AcceptChanged, GiveUp: in.GiveUp, LogicalDate: in.LogicalDate, AllowOlder: in.AllowOlder, NoCheck: in.NoCheck}, wishes)
 	if err != nil {
 		return nil, err
 	}

@@ -128,7 +128,7 @@ func (c *call) saveConnection() error {
 			return c.fragment("connection.tested", result)
 		}
 	}
-	if err := c.refuseMovedSecrets(e); err != nil {
+	if err := c.refuseMove(e); err != nil {
 		return err
 	}
 	if err := c.client.SaveConnection(e); err != nil {
@@ -140,15 +140,19 @@ func (c *call) saveConnection() error {
 	return c.fragment("connection.saved", e.Name)
 }
 
-// refuseMovedSecrets refuses an edit after which a job would send its own password to another server.
-func (c *call) refuseMovedSecrets(e client.ConnectionEdit) error {
+// refuseMove refuses an edit after which a job would send its own password to another server, or take over another target.
+func (c *call) refuseMove(e client.ConnectionEdit) error {
 	if !e.Moves(c.client.ConnectionText(e.Name)) {
 		return nil
 	}
 	_, files, _ := c.readJobFiles(c.ctx, nil) // of a folder that is too large, those in the list of jobs
 	for file := range files {
-		if draft, _, err := c.openDraft(file); err == nil && c.client.SendsOwnSecret(draft.Stored(), e.Name) {
+		switch draft, text, err := c.openDraft(file); {
+		case err != nil:
+		case c.client.SendsOwnSecret(draft.Stored(), e.Name):
 			return c.refusal(http.StatusBadRequest, "connection.ownSecret", "connection.ownSecretHint", file)
+		case text.Text(client.ContentPath("writer", "connection")) == e.Name && text.Text(takeOverPath) == "true":
+			return c.refusal(http.StatusBadRequest, "connection.takesOver", "connection.takesOverHint", file)
 		}
 	}
 	return c.ctx.Err()

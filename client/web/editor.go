@@ -306,8 +306,11 @@ func (c *call) editorChange(e *editor) (err error) {
 
 // try runs an edit. If that fails, the text stays as it was.
 func (e *editor) try(edit func() error) error {
-	before := *e.text
+	before, target := *e.text, e.target()
 	err := edit()
+	if err == nil && e.target() != target && e.text.Get(takeOverPath) != nil { // the user has allowed it for the old target
+		err = e.removeField(takeOverPath)
+	}
 	if err == nil {
 		err = e.draft.KeepMode(&before, e.text)
 	}

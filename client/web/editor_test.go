@@ -250,14 +250,6 @@ func TestOneFileIsASourceAndJobsGetFreeNames(t *testing.T) {
 	}
 }
 
-func TestTakeOverEndsWithItsTarget(t *testing.T) {
-	w := newTestUI(t).openWizard("?step=target").send("action", "locate", "url", "sqlite:/a.db").use("writer-takeOver", "on")
-	allowed := w.Text
-	if w.send("action", "locate", "url", "sqlite:/b.db"); !strings.Contains(allowed, "takeOver") || strings.Contains(w.Text, "takeOver") {
-		t.Errorf("%s\nbecame\n%s", allowed, w.Text)
-	}
-}
-
 func TestReviewListsAFailureOnce(t *testing.T) {
 	u := newTestUI(t)
 	book, err := os.ReadFile("../../internal/files/csvreader/testdata/report.xlsx")

@@ -28,6 +28,7 @@ type checkedView struct {
 type finding struct {
 	client.Remark
 	Subjects []string
+	Remedy   *remedyButtons
 }
 
 // Some joins the first subjects.
@@ -53,67 +54,60 @@ func (c *call) checkDraft(e *editor) error {
 	if err != nil {
 		return err
 	}
+	plan, planErr := c.client.Plan(c.ctx, j)
 	v := &checkedView{OK: report.OK}
 	for _, d := range report.Diagnostics {
 		v.add("", client.Remark{Grade: d.Severity.String(), Text: d.Text, Hint: d.Hint, Advice: d.Advice})
 	}
+	planned := remarksOf(plan)
 	for _, r := range report.Checks {
 		if r.Grade == "OK" {
 			v.Passed = append(v.Passed, r)
 		} else if r.Subject != "cluster" || r.Grade == "FAIL" || c.client.HasCluster() {
-			v.add(r.Table, client.Remark{Grade: r.Grade, Text: r.Message, Hint: r.Hint, Advice: r.Advice})
+			v.add(r.Table, asPlanned(r, planned[r.Table]))
 		}
 	}
-	if plan, err := c.client.Plan(c.ctx, j); err == nil {
+	if planErr == nil {
 		v.addPlan(plan)
 		v.Problem = c.problemOf(e.findWays(v.Tables))
 	} else if report.OK { // otherwise the check has named the cause
-		v.Problem, v.OK = c.wizardProblem(err), false
+		problem := c.problemOf(planErr)
+		v.OK = false
+		v.add("", client.Remark{Grade: "FAIL", Text: problem.Message, Hint: problem.Hint, Advice: problem.Advice})
 	}
-	for _, list := range [][]finding{v.Failures, v.Warnings} {
+	for _, list := range [][]finding{v.Failures, v.Warnings, v.Notes} {
 		for i, f := range list {
-			list[i].Hint = c.wizardHint(f.Hint, f.Advice)
+			if list[i].Hint = c.spellHint(e.text, f.Hint, f.Advice); f.Grade != "NOTE" {
+				list[i].Remedy = e.buttonsFor(j, remedy.Of(f.Hint, f.Advice))
+			}
 		}
 	}
 	for i, lack := range v.Lacks {
-		v.Lacks[i].Hint = c.wizardHint(lack.Hint, lack.Advice)
+		v.Lacks[i].Hint = c.spellHint(e.text, lack.Hint, lack.Advice)
 	}
 	return c.fragment("editor.checked", v)
 }
 
-// wizardHint names the control that does what a hint says with a flag or a setting.
-func (c *call) wizardHint(hint string, advice plugins.Advice) string {
-	controls := []struct {
-		remedy remedy.Remedy
-		text   string
-	}{{remedy.TakeOver, "takeOver"}, {remedy.With, "createAll"}, {remedy.Append, "mode"}, {remedy.Every, "every"},
-		{remedy.Reader("sheet", ""), "sheet"}, {remedy.Reader("encoding", ""), "encoding"}, {remedy.Reader("splitPk", ""), "split"},
-		{remedy.Reader("dateOrder", ""), "dateOrder"}}
-	for _, control := range controls {
-		if remedy.Offers(remedy.Of(hint, advice), control.remedy) {
-			return c.text("review.hint." + control.text)
-		}
-	}
-	if remedy.Has(remedy.Of(hint, advice), keepsColumn) {
-		return c.text("review.hint.mask")
-	}
-	return hint
-}
-
-// keepsColumn reports whether a remedy gives a column its own name as its expression, so that it passes without a mask.
-func keepsColumn(r remedy.Remedy) bool {
-	name, expression, _ := strings.Cut(r.Value, "=")
-	return r.Is(remedy.Column) && expression == "`"+name+"`"
-}
-
-// wizardProblem is problemOf with a wizardHint.
-func (c *call) wizardProblem(err error) *client.Error {
-	if err == nil {
+// remarksOf returns the remarks of a plan by their tables. The plan may be nil.
+func remarksOf(plan *client.Plan) map[string][]client.Remark {
+	if plan == nil {
 		return nil
 	}
-	problem := *c.problemOf(err)
-	problem.Hint = c.wizardHint(problem.Hint, problem.Advice)
-	return &problem
+	remarks := map[string][]client.Remark{"": slices.Concat(plan.Remarks, plan.Target)}
+	for _, t := range plan.Tables {
+		remarks[t.Table] = t.Remarks
+	}
+	return remarks
+}
+
+// asPlanned returns a result in the words of the plan, if that has it too. The check puts a table and a setting before them.
+func asPlanned(r client.CheckResult, planned []client.Remark) client.Remark {
+	for _, remark := range planned {
+		if remark.Grade == r.Grade && remark.Text != "" && strings.HasSuffix(r.Message, remark.Text) {
+			return remark
+		}
+	}
+	return client.Remark{Grade: r.Grade, Text: r.Message, Hint: r.Hint, Advice: r.Advice}
 }
 
 func (v *checkedView) addPlan(plan *client.Plan) {

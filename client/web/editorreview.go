@@ -85,6 +85,9 @@ func (c *call) startDraft(e *editor) error {
 	}
 	j, err := e.load()
 	if err == nil {
+		j, err = e.withCheckedRemedy(j)
+	}
+	if err == nil {
 		err = e.save()
 	}
 	if err != nil {
@@ -94,5 +97,5 @@ func (c *call) startDraft(e *editor) error {
 	if on == "cluster" {
 		on = c.client.Cluster()
 	}
-	return c.startAndShow(e.file(), j, client.StartOptions{Backend: on})
+	return c.startAndShow(e.file(), j, client.StartOptions{Backend: on}, len(e.draft.Params(e.text)) > 0)
 }

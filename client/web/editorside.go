@@ -61,7 +61,16 @@ func (e *editor) placeOf(which string) jobPlace {
 	return p
 }
 
-var createWithPath = client.ContentPath("writer", "parameter", "createWith")
+var (
+	createWithPath = client.ContentPath("writer", "parameter", "createWith")
+	// takeOverPath is a setting that the wizard only removes. The review offers it for one run.
+	takeOverPath = client.SyncPath("takeOver")
+)
+
+// target stands for the place that the job writes to.
+func (e *editor) target() [2]string {
+	return [2]string{e.placeOf("writer").Address, string(e.text.Raw(client.ContentPath("writer", "parameter", "table")))}
+}
 
 // side returns the view without Other, and the controls that it does not have yet.
 func (e *editor) side(which string) (*sideView, []field) {
@@ -108,7 +117,7 @@ func showTarget(e *editor) (any, error) {
 		v.Modes = slices.Insert(slices.Delete(v.Modes, i, i+1), 0, plugins.LoadSync)
 	}
 	v.CanCreateAll = slices.ContainsFunc(v.Settings, func(s plugins.Setting) bool { return s.Key == "createWith" })
-	v.CreatesAll, v.TakesOver = e.text.Text(createWithPath.To(0)) == "all", e.text.Text(client.SyncPath("takeOver")) == "true"
+	v.CreatesAll, v.TakesOver = e.text.Text(createWithPath.To(0)) == "all", e.text.Text(takeOverPath) == "true"
 	return v, nil
 }
 
@@ -130,17 +139,16 @@ func editSource(e *editor) error {
 }
 
 func editTarget(e *editor) error {
-	takeOver := client.SyncPath("takeOver")
 	switch value := e.r.PostFormValue(e.changed); e.changed {
 	case "mode":
 		return e.draft.SetMode(e.text, plugins.LoadMode(value))
 	case "createAll":
 		return e.toggle(createWithPath, []string{"all"})
 	case "takeOver":
-		return e.toggle(takeOver, true)
+		return e.removeField(takeOverPath)
 	case "schema":
 		e.isLocated = true
-		return cmp.Or(e.draft.SetTargetSchema(e.text, value), e.removeField(takeOver))
+		return e.draft.SetTargetSchema(e.text, value)
 	}
 	before := e.draft.Side(e.text, "writer").Plugin
 	if err := e.editSide("writer"); err != nil {
@@ -149,7 +157,7 @@ func editTarget(e *editor) error {
 	if e.action == "plugin" || e.draft.Side(e.text, "writer").Plugin != before {
 		return e.draft.PreferSync(e.text)
 	}
-	return e.removeField(takeOver) // the user has allowed it for the old target
+	return nil
 }
 
 // toggle sets a setting if the changed check box is ticked, and otherwise removes it.

@@ -16,13 +16,16 @@ type keys struct {
 	// cookie is the name of the cookie. It is random, so that two servers on one host keep their sessions.
 	cookie          string
 	session, bearer string
+	// digest is the key of seenDigest.
+	digest string
 
 	mu   sync.Mutex
 	link string // empty after its use
 }
 
 func newKeys(bearer string) *keys {
-	return &keys{host: "weft-" + strings.ToLower(rand.Text()[:12]) + ".localhost", cookie: "weft-" + rand.Text()[:8], session: rand.Text(), bearer: bearer}
+	return &keys{host: "weft-" + strings.ToLower(rand.Text()[:12]) + ".localhost", cookie: "weft-" + rand.Text()[:8], session: rand.Text(), bearer: bearer,
+		digest: rand.Text()}
 }
 
 func (k *keys) newLinkToken() string {

@@ -81,7 +81,8 @@ func (c *call) columnsStep() error {
 	}
 	v := &columnsView{TableSearch: c.r.FormValue("tableSearch"), Search: c.r.FormValue("search"), OnlyMarked: c.r.FormValue("marked") != "", IsSingle: m.outline.IsSingle}
 	if m.chooseTable(v); v.IsSingle || v.Table != "" {
-		v.Problem = c.wizardProblem(m.mapColumns(v))
+		err := m.mapColumns(v)
+		v.Problem = c.spellProblem(m.text, err)
 	}
 	v.NewText, v.Unfinished = m.newText, m.outline.Unfinished
 	return c.fragment("columns.content", v)

@@ -58,11 +58,11 @@ func (c *call) previewRows() error {
 	}
 	p, err := m.previewWithGuesses(t)
 	if err != nil {
-		return c.wizardProblem(err)
+		return c.spellProblem(m.text, err)
 	}
 	v := &previewView{Table: label, HasTarget: p.HasTarget, Encoding: p.Encoding}
 	for _, r := range p.Remarks {
-		switch r.Hint = c.wizardHint(r.Hint, r.Advice); r.Grade {
+		switch r.Hint = c.spellHint(m.text, r.Hint, r.Advice); r.Grade {
 		case "WARN", "FAIL":
 			v.Warnings = append(v.Warnings, r)
 		case "NOTE":

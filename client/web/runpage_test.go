@@ -22,7 +22,7 @@ import (
 func (u *testUI) startByPage(name, text string) shownRun {
 	u.t.Helper()
 	u.writeJob(name, text)
-	return u.awaitRedirect(u.post("/runs", url.Values{"file": {name}, "seen": {seenDigest([]byte(text))}, "backend": {"local"}}))
+	return u.awaitRedirect(u.post("/runs", url.Values{"file": {name}, "seen": {u.seenDigest([]byte(text))}, "backend": {"local"}}))
 }
 
 func (u *testUI) awaitRedirect(a testAnswer) shownRun {
@@ -90,14 +90,14 @@ func TestStartRefusesBeforeTheRunBegins(t *testing.T) {
 	const text = `{"weft": 1, "job": {"content": [{"reader": {"name": "mysql", "parameter": {"url": "jdbc:mysql://127.0.0.1:1/a", "table": "a",
 		"username": "a", "password": "${env:WEFT_TEST_UNSET}"}}, "writer": {"name": "null", "parameter": {}}}]}}`
 	u.writeJob("a.json", text)
-	u.post("/runs", url.Values{"file": {"a.json"}, "seen": {seenDigest([]byte(text + " "))}}).want(409, "has changed")
-	u.post("/runs", url.Values{"file": {"a.json"}, "seen": {seenDigest([]byte(text))}}).want(400, "WEFT_TEST_UNSET")
+	u.post("/runs", url.Values{"file": {"a.json"}, "seen": {u.seenDigest([]byte(text + " "))}}).want(409, "has changed")
+	u.post("/runs", url.Values{"file": {"a.json"}, "seen": {u.seenDigest([]byte(text))}}).want(400, "WEFT_TEST_UNSET")
 	if runs, _ := os.ReadDir(filepath.Join(u.options.Client.StateDir, "runs")); len(runs) > 0 {
 		t.Errorf("there are the runs %v", runs)
 	}
 	embedded := newTestUI(t, func(o *Options) { o.Client.Program = "" })
 	embedded.writeJob("a.json", text)
-	embedded.post("/runs", url.Values{"file": {"a.json"}, "seen": {seenDigest([]byte(text))}}).want(400, "Options.Program")
+	embedded.post("/runs", url.Values{"file": {"a.json"}, "seen": {embedded.seenDigest([]byte(text))}}).want(400, "Options.Program")
 }
 
 // A run without a result and without a history still has a page. So has one with very many tables.

@@ -81,6 +81,9 @@ func (s *Server) openTeam(o TeamOptions) (t *teamServer, err error) {
 	if err := folder.Create(); err != nil {
 		return nil, usageProblem("job folder", err, "")
 	}
+	if err := s.keepDigestKey(folder); err != nil {
+		return nil, usageProblem("job folder", err, "")
+	}
 	registry, err := plugins.NewRegistry((&backend.Config{Plugins: s.options.Client.Plugins}).AllPlugins(nil)...)
 	if err != nil {
 		return nil, err

@@ -84,7 +84,7 @@ func (c *call) recordOnce(event audit.Event) error {
 		views.since = time.Now()
 		views.has = map[[4]string]bool{}
 	}
-	key := [4]string{string(event), c.user.Name, c.r.Pattern, seenDigest([]byte(c.subject()))}
+	key := [4]string{string(event), c.user.Name, c.r.Pattern, c.seenDigest([]byte(c.subject()))}
 	if views.has[key] {
 		return nil
 	}

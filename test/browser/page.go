@@ -154,10 +154,13 @@ func (p *Page) Ask(selector string) {
 	p.Wait(query("#question[open]"))
 }
 
-// Click clicks an element. It answers a question with yes.
+// Click clicks an element. It answers a question of the page with yes, and then one of the server.
 func (p *Page) Click(selector string) {
 	p.t.Helper()
-	p.act(selector, "e.click(); "+query("#question[open] #question-yes")+"?.click()")
+	sayYes := query("#question[open] #question-yes") + "?.click()"
+	p.act(selector, "e.click(); "+sayYes)
+	p.Settle()
+	p.Wait(sayYes + " ?? true")
 	p.Settle()
 }
 

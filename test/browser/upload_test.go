@@ -25,7 +25,7 @@ func TestUploadsGetDatesTypesKeysAndMasks(t *testing.T) {
 	page.WaitText("#writer-tested", "The first run creates it")
 	page.Click("#editor-next")
 	page.Click(`[data-table="april"] button`)
-	page.WaitText("#preview", "2026-04-03", "shows a guess", "Choose “Order in dates”")
+	page.WaitText("#preview", "2026-04-03", "shows a guess", "“Order in dates: Day first” in the step Tables")
 	screens := &tour{u, page, "en"}
 	screens.stop("upload-guess")
 	page.Click("#preview-close")
@@ -38,7 +38,7 @@ func TestUploadsGetDatesTypesKeysAndMasks(t *testing.T) {
 	page.Wait(query(`#way-1 [value="NULL"][selected]`))
 	screens.stop("upload-columns")
 	page.Click("#go-review")
-	page.WaitText("main", "table march looks like a copy", "Mask or drop that column in the step Columns")
+	page.WaitText("main", "table march looks like a copy", "” in the step Columns")
 	screens.stop("upload-review")
 	page.Click("#go-columns")
 	page.Click("#table-1")

@@ -1,12 +1,15 @@
 package jobload
 
 import (
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -18,14 +21,46 @@ type SyncPermission string
 const (
 	PermitTakeOver   SyncPermission = "takeOver"
 	PermitMassDelete SyncPermission = "allowMassDelete"
+	PermitOldDay     SyncPermission = "replaceOldDay"
+	PermitPrune      SyncPermission = "prune"
 )
+
+// permissions has the permission that each remedy asks for.
+var permissions = map[plugins.RemedyKind]SyncPermission{remedy.TakeOver.Kind: PermitTakeOver, remedy.AllowMassDelete.Kind: PermitMassDelete,
+	remedy.ReplaceOldDay.Kind: PermitOldDay, remedy.Prune.Kind: PermitPrune}
+
+// RemedyOfRunIn returns the first flags of a hint that stand side by side, and that concern one new run.
+func RemedyOfRunIn(hint plugins.Advice) (words string, permitted []SyncPermission, rebuild []string) {
+	for _, part := range hint.Parts() {
+		r := remedy.Remedy(part.Remedy)
+		switch p := permissions[r.Kind]; {
+		case p != "" && r.Run == "":
+			permitted = append(permitted, p)
+		case r.Is(remedy.Rebuild) && r.Value != "":
+			rebuild = append(rebuild, r.Value)
+		case words == "":
+			continue
+		case part.Text != " ":
+			return strings.TrimSpace(words), permitted, rebuild
+		}
+		words += part.Text
+	}
+	return strings.TrimSpace(words), permitted, rebuild
+}
 
 // WithPermission returns a copy of the job in which every table that syncs has a permission.
 func (j *Job) WithPermission(p SyncPermission) (*Job, error) {
-	if p != PermitTakeOver && p != PermitMassDelete {
-		return nil, apierror.From(apierror.Usage("permission "+string(p), "", "want %s or %s", PermitTakeOver, PermitMassDelete), nil)
+	if known := slices.Sorted(maps.Values(permissions)); !slices.Contains(known, p) {
+		return nil, apierror.From(apierror.Usage("permission "+string(p), "", "want one of %v", known), nil)
 	}
-	return j.withDecisions(job.Decisions{TakeOver: p == PermitTakeOver, AllowMassDelete: p == PermitMassDelete}), nil
+	once := j.withDecisions(job.Decisions{TakeOver: p == PermitTakeOver, AllowMassDelete: p == PermitMassDelete, ReplaceOldDay: p == PermitOldDay})
+	if p == PermitPrune {
+		if j.Spec.IsDataOnly() {
+			return nil, apierror.From(apierror.Usage("permission "+string(p), "", "a data-only job changes no definition"), nil)
+		}
+		once.Spec.Setting.Prune = true
+	}
+	return once, nil
 }
 
 func (j *Job) withDecisions(d job.Decisions) *Job {

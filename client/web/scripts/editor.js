@@ -5,9 +5,10 @@
 //   data-enter="#id"  on a control or above it: Enter clicks that button
 //   data-part="URL"   the element gets its content by a POST of the form, each time the step is shown
 //   data-keep         on a part: its old content stays until the new one is there
+//   data-confirm="?"  on a button: the user is asked first
 //   data-reload="#id" on a control: that part is loaded again while the user types
 
-import { element, fieldsOf, load, request, showAlert, swap, waitFor } from "./ui.js";
+import { ask, element, fieldsOf, load, request, showAlert, swap, waitFor } from "./ui.js";
 import { paint } from "./highlight.js";
 
 /**
@@ -146,7 +147,9 @@ function show(state, sent) {
   const hasMoved = state.step !== step.value;
   step.value = state.step;
   for (const button of form.querySelectorAll(".steps > button")) button.ariaCurrent = button.id === `go-${state.step}` ? "step" : null;
-  history.replaceState(null, "", `/editor?${new URLSearchParams({ ...(state.file && { file: state.file }), step: state.step })}`);
+  const address = `/editor?${new URLSearchParams({ ...(state.file && { file: state.file }), step: state.step })}`;
+  if (hasMoved && !sent.has("fromHistory")) history.pushState(null, "", address);
+  else history.replaceState(null, "", address);
   if (queued > 1 && !hasMoved && !state.failed) return; // the next answer is newer
 
   refresh(element("#editor-findings"), state.findings, sent);
@@ -266,7 +269,7 @@ export function editText(edit) {
  * Sends the form to the address of a button, after the edits that are under way.
  * @param {HTMLElement} button
  */
-async function ask(button) {
+async function post(button) {
   const isStart = button.hasAttribute("data-start");
   if (typing) send({});
   const isReady = isStart ? (queued === 0 || (await queue)) && (await send({ action: "save" })) : queued === 0 || (await queue);
@@ -290,8 +293,10 @@ form.addEventListener("submit", (event) => {
     button = selector ? element(selector) : null;
   }
   if (!button || button.hasAttribute("aria-busy")) return;
-  if (button.hasAttribute("formaction")) waitFor(ask(button), button);
-  else send({}, button);
+  const clicked = button;
+  const act = () => (clicked.hasAttribute("formaction") ? waitFor(post(clicked), clicked) : send({}, clicked));
+  if (clicked.dataset.confirm) ask(clicked.dataset.confirm, clicked, act);
+  else act();
 });
 
 form.addEventListener("change", ({ target }) => {
@@ -338,11 +343,16 @@ document.addEventListener("keydown", (event) => {
   element("#editor-save").click();
 });
 
+// Each step is an entry in the history, so the browser's Back stays in the wizard.
+addEventListener("popstate", () => {
+  if (!location.hash) send({ go: new URLSearchParams(location.search).get("step") ?? "source", fromHistory: "1" });
+});
+
 addEventListener("beforeunload", (event) => {
   if (text.value !== keptText || !refused.hidden) event.preventDefault();
 });
 
-// Another language or theme loads the page again. The server carries an unsaved text over to it.
+// Another language or theme loads the page again. The server carries an unsaved text over to it, and the address a typed file name.
 const preferences = /** @type {HTMLFormElement} */ (element("#preferences"));
 
 preferences.addEventListener("submit", async (event) => {
@@ -350,7 +360,9 @@ preferences.addEventListener("submit", async (event) => {
   const fields = fieldsOf(preferences, event.submitter);
   const current = await waitFor(currentFields());
   if (isHeld()) return;
-  fields.set("back", location.pathname + location.search);
+  const back = new URL(location.href);
+  if (file.value !== (back.searchParams.get("file") ?? "")) back.searchParams.set("saveAs", file.value);
+  fields.set("back", back.pathname + back.search);
   const kept = keptText;
   if (text.value !== kept) for (const name of ["draft", "text"]) fields.set(name, current.get(name) ?? "");
   keptText = text.value;
@@ -360,11 +372,10 @@ preferences.addEventListener("submit", async (event) => {
   showAlert(answer.text);
 });
 
-if (form.hasAttribute("data-carried")) {
-  const address = new URL(location.href);
-  address.searchParams.delete("draft");
-  history.replaceState(null, "", address);
-}
+const opened = new URL(location.href);
+file.value = opened.searchParams.get("saveAs") ?? file.value;
+for (const name of ["draft", "saveAs"]) opened.searchParams.delete(name);
+history.replaceState(null, "", opened);
 
 paint(element("#editor-lines"), text.value);
 loadParts();

@@ -79,6 +79,7 @@ export function ask(question, button, act) {
  * @typedef {object} Answer
  * @property {string} text the body; after a failure, the error as HTML
  * @property {boolean} failed
+ * @property {string | null} [question] the text of a question, and the field that answers it with yes
  */
 
 /**
@@ -97,7 +98,7 @@ export async function request(url, init = {}) {
     }
     const text = await response.text();
     if (document.querySelector("#alerts [data-offline]")) element("#alerts").hidden = true;
-    return { text, failed: response.headers.has("Weft-Error") || !response.ok };
+    return { text, failed: response.headers.has("Weft-Error") || !response.ok, question: response.headers.get("Weft-Question") };
   } catch {
     return init.signal?.aborted ? null : { text: element("#offline").innerHTML, failed: true };
   }
@@ -140,6 +141,7 @@ const loading = new WeakMap();
 /**
  * Fetches the content of an element, and shows progress. A later call for the same element wins.
  * If a GET fails, the error becomes the content. Other errors do so only if that replaces no form.
+ * If the server has a question, the user is asked, and a yes sends the request again.
  * @param {Element} target
  * @param {string} url
  * @param {RequestInit} [init]
@@ -152,6 +154,12 @@ export async function load(target, url, init = {}, cause = null) {
   loading.set(target, controller);
   const answer = await waitFor(request(url, { ...init, signal: controller.signal }), cause);
   if (!answer || controller.signal.aborted) return false;
+  if (answer.question && init.body instanceof URLSearchParams) {
+    const [question, body] = [new URLSearchParams(answer.question), new URLSearchParams(init.body)];
+    body.set(question.get("field") ?? "", "1");
+    ask(question.get("text") ?? "", cause instanceof HTMLElement ? cause : null, () => load(target, url, { ...init, body }, cause));
+    return false;
+  }
   if (answer.failed && init.body && target.querySelector("input, select, textarea")) showAlert(answer.text);
   else swap(target, answer.text);
   if (cause && (answer.failed || target.hasAttribute("aria-live"))) target.scrollIntoView({ block: "nearest" });
