@@ -72,7 +72,7 @@ func (s *Server) listFile(name string, before listedFile) listedFile {
 	if err != nil {
 		return listedFile{}
 	}
-	return listedFile{s.client.Summarize(name, text), name, seenDigest(text), namesIn(text), info.Size(), info.ModTime()}
+	return listedFile{s.client.Summarize(name, text), name, s.seenDigest(text), namesIn(text), info.Size(), info.ModTime()}
 }
 
 // listedJob is a row of the list of jobs.

@@ -99,7 +99,8 @@ func TestRunAgainNeedsTheSameJob(t *testing.T) {
 	u := newTestUI(t)
 	u.runFile(u.csvJob("orders", "1\n"), "own")
 	u.runFile(newTestUI(t).csvJob("orders", "1\n"), "foreign")
-	u.get("/runs/own?backend=local").want(200, `id="run-again"`, "have them twice")
+	u.get("/runs/own?backend=local").want(200, `id="run-again"`)
+	u.post("/runs", u.formOf("orders.json")).want(409, "have them twice")
 	u.await("/runs/foreign?backend=local", `id="job-link"`).lacks(`id="run-again"`)
 	u.get("/job?file=../orders.json").want(404)
 	watcher := newTestUI(t, func(o *Options) {
@@ -140,7 +141,7 @@ func TestJobPageAddsTestsAndRemovesAReceiver(t *testing.T) {
 		if err != nil || strings.Contains(string(text), "PRIVATE") {
 			t.Fatalf("the job is %s: %v", text, err)
 		}
-		return u.post("/job/notices"+path, url.Values{"file": {"orders.json"}, "seen": {seenDigest(text)}, "name": {name},
+		return u.post("/job/notices"+path, url.Values{"file": {"orders.json"}, "seen": {u.seenDigest(text)}, "name": {name},
 			"format": {format}, "url": {hook.URL + "/PRIVATE"}, "secret": {"PRIVATE-key"}, "on": {"failure"}}).lacks("PRIVATE")
 	}
 	send("", "crew", "slack").want(400, "no signatures")
@@ -161,7 +162,7 @@ func TestJobPageListsTheLoadsOfOtherMachines(t *testing.T) {
 		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:%s", "table": "a"}}}]}}`,
 		mappedDatabase(t, "CREATE TABLE a (id INTEGER)", "INSERT INTO a VALUES (1), (2), (3)"), mappedDatabase(t, "CREATE TABLE a (id INTEGER)"))
 	u.writeJob("orders.json", text)
-	form := url.Values{"file": {"orders.json"}, "seen": {seenDigest([]byte(text))}}
+	form := url.Values{"file": {"orders.json"}, "seen": {u.seenDigest([]byte(text))}}
 	u.get("/job?file=orders.json").want(200, `action="/job/loads"`)
 	u.post("/job/loads", form).want(200, "No load of this target")
 	other.runFile(other.writeJob("orders.json", text), "elsewhere")
@@ -180,7 +181,7 @@ func TestJobPageShowsTheSchedule(t *testing.T) {
 	}
 	form := url.Values{"file": {"orders.json"}, "at": {"5 3 * * *"}, "seen": {"another text"}}
 	u.post("/job/schedule/install", form).want(409)
-	form.Set("seen", seenDigest(text))
+	form.Set("seen", u.seenDigest(text))
 	u.post("/job/schedule/install", form).want(303)
 	u.get("/job/schedule?file=orders.json").want(200, "5 3 * * *", "Next start", "Remove the schedule")
 	u.post("/job/schedule/remove", form).want(303)

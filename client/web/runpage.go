@@ -102,11 +102,6 @@ type runView struct {
 	Unreadable *client.Error
 }
 
-// MayDouble reports whether a new run of the job could write the rows of this one again.
-func (v *runView) MayDouble() bool {
-	return v.Job.MayAppend && (v.Failure == nil || v.Status.RowsWritten > 0 || v.Status.Result.Uncounted != "")
-}
-
 // Active reports whether the run has not ended.
 func (v *runView) Active() bool { return v.Status.Result == nil }
 

@@ -230,7 +230,7 @@ func TestJobGoesBackToAnEarlierVersion(t *testing.T) {
 `
 	u.writeJob("a.json", first)
 	second := strings.NewReplacer("FIRST", "SECOND", "<orders>", "people").Replace(first)
-	body := fmt.Sprintf(`{"text": %q, "version": %q}`, second, seenDigest([]byte(first)))
+	body := fmt.Sprintf(`{"text": %q, "version": %q}`, second, u.seenDigest([]byte(first)))
 	u.serve(u.newRequest("PUT", apiRoot+"/jobs/a.json", strings.NewReader(body))).want(200)
 	u.get("/job/versions?file=a.json").want(200, "token:editor", "found on the disk", `class="fail">-&#34;table&#34;: &#34;&lt;orders&gt;`).lacks("SECRET")
 	u.post("/job/versions/restore", u.formOf("a.json", "version", "1")).want(303)
@@ -240,7 +240,7 @@ func TestJobGoesBackToAnEarlierVersion(t *testing.T) {
 	u.get("/job/versions?file=a.json").want(200, "Version 3")
 
 	u.writeJob("a.json", "{ oops")
-	u.get("/job/versions?file=a.json").want(200, seenDigest([]byte("{ oops")))
+	u.get("/job/versions?file=a.json").want(200, u.seenDigest([]byte("{ oops")))
 	u.post("/job/versions/restore", u.formOf("a.json", "version", "1")).want(303)
 	if text, err := u.jobs.ReadFile("a.json"); string(text) != first {
 		t.Errorf("the broken file has %s: %v", text, err)

@@ -9,6 +9,7 @@
 //	   renaming.json       a rename that has not ended        package dispatch
 //	   datax-web.json      what an import has written         package dataxweb, as are the files in secrets/
 //	   runs/               the planned and the watched runs   package dispatch, by the rules of package scheduler
+//	   digest.json         the key of the digests of jobs     package web
 //	   probe.json          the last test of the disk          package dispatch
 package team
 
