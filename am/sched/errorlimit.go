@@ -113,10 +113,10 @@ func (m *Machine) Dirty() (map[plugins.RowCode]int64, string) {
 // DiscardedDirty returns the dirty files of the units that were discarded when the run stopped.
 func (m *Machine) DiscardedDirty() []job.DirtyFile { return m.discarded }
 
-// frequentCodes returns up to five codes, the most frequent first.
-func (r *reasons) frequentCodes() (frequent []string) {
-	codes := slices.SortedFunc(maps.Keys(r.codes), func(a, b plugins.RowCode) int {
-		return cmp.Or(cmp.Compare(r.codes[b], r.codes[a]), cmp.Compare(a, b))
+// FrequentCodes returns up to five codes of dirty rows, the most frequent first.
+func FrequentCodes(rows map[plugins.RowCode]int64) (frequent []string) {
+	codes := slices.SortedFunc(maps.Keys(rows), func(a, b plugins.RowCode) int {
+		return cmp.Or(cmp.Compare(rows[b], rows[a]), cmp.Compare(a, b))
 	})
 	for _, code := range codes[:min(len(codes), 5)] {
 		frequent = append(frequent, string(code))
@@ -130,7 +130,7 @@ func (r *reasons) String() string {
 		return ""
 	}
 	var parts []string
-	for _, code := range r.frequentCodes() {
+	for _, code := range FrequentCodes(r.codes) {
 		parts = append(parts, fmt.Sprintf("%s %d", code, r.codes[plugins.RowCode(code)]))
 	}
 	return "; " + strings.Join(parts, ", ") + r.example()

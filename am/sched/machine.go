@@ -297,7 +297,7 @@ func (m *Machine) finish(f Finish) {
 		all := m.reasons()
 		f.Failure.Excess, f.Failure.Example = f.Failure.Cause, all.example()
 		f.Failure.Cause += all.String()
-		f.Failure.Facts.DirtyCodes, f.Failure.Facts.Constraint = strings.Join(all.frequentCodes(), ", "), all.sample.constraint
+		f.Failure.Facts.DirtyCodes, f.Failure.Facts.Constraint = strings.Join(FrequentCodes(all.codes), ", "), all.sample.constraint
 	}
 	for _, s := range slices.Collect(maps.Values(m.moving)) {
 		m.endAttempt(s)

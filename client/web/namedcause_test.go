@@ -66,6 +66,13 @@ func TestOperatorTellsTheCausesOfPlannedRunsApart(t *testing.T) {
 	run := runLink(operator.team.dispatcher.Job("key.json").Runs[0].ID, "local", "")
 	operator.get(run).want(200, causes["key.json"][:2]...).lacks("PLANTED", "A constraint refuses")
 	editor.inChinese(run).want(200, "键重复", "英文原文")
+
+	s.exec(s.from, "UPDATE orders SET note = id") // the operator follows the step
+	operator.post("/jobs/run-again", url.Values{"job": {"check.json"}}).want(200, "Done for 1 of 1")
+	operator.awaitRuns("check.json", scheduler.Succeeded)
+	s.wantRows("checked", 4)
+	operator.post(strings.Replace(run, "?", "/resume?", 1), url.Values{"step": {"resume"}}).want(303)
+	operator.await(run, "All executions", "The key exists already", "has appended other rows") // it still has its dirty rows
 }
 
 func TestOperatorLearnsWhichScheduleIsRefused(t *testing.T) {
@@ -118,4 +125,13 @@ func TestSkippedTableIsNoTableOfItsJob(t *testing.T) {
 func TestWrongPasswordKeepsTheName(t *testing.T) {
 	u := newTestTeam(t).viewer
 	u.post(loginPath, url.Values{"name": {`ann"<b>`}, "password": {"PLANTED"}}).want(401, `value="ann&#34;&lt;b&gt;"`).lacks("PLANTED")
+}
+
+func TestRefusedBackFillIsChinese(t *testing.T) {
+	u := newTestTeam(t).operator
+	s := u.newShop()
+	s.job("a.json", "", `"table": "orders"`, `"table": "t"`)
+	r := u.newRequest(http.MethodPost, "/job/back-fill", strings.NewReader(u.formOf("a.json", "first", "2026-03-01", "last", "2026-03-01").Encode()))
+	r.Header.Set("Accept-Language", "zh-CN")
+	u.serve(r).want(400, "未启动任何运行：该作业在本服务器上没有调度。")
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
@@ -59,6 +60,9 @@ func (r *Run) Result(final sched.Finish) *job.Result {
 		result.RowsRead, result.RowsDirty = result.RowsRead+f.Rows, result.RowsDirty+f.Rows
 	}
 	r.addNotes(result)
+	if result.Reason == job.ReasonErrorLimit && result.Facts.DirtyCodes == "" { // an earlier generation has refused the rows
+		result.Facts.DirtyCodes = strings.Join(sched.FrequentCodes(result.DirtyReasons), ", ")
+	}
 	result.Dirty = r.dirty.Load()
 	result.Verify, result.VerifyNote, result.Hash = r.verification(result.State)
 	if r.plan != nil && r.plan.NewFiles != nil {
