@@ -35,9 +35,14 @@ func majorOf(version string) int {
 	return major
 }
 
-// findPGDump returns the first program that can read a release. It looks into PATH first.
+// findPGDump returns the first program that can read a release. It looks into each folder of PATH first.
 func findPGDump(ctx context.Context, major int) (string, error) {
-	programs := []string{"pg_dump"}
+	var programs []string
+	for _, folder := range filepath.SplitList(os.Getenv("PATH")) {
+		if filepath.IsAbs(folder) { // a program in the working folder may be a stranger's
+			programs = append(programs, filepath.Join(folder, "pg_dump"))
+		}
+	}
 	for _, pattern := range pgDumpPlaces {
 		found, _ := filepath.Glob(pattern) // the pattern is valid
 		programs = append(programs, found...)
