@@ -35,7 +35,8 @@ func (s *sender) prepareCopy(ctx context.Context) error {
 		s.prepareValues(names)
 	}
 	if s.IsStreamed || s.Config.Writes() == sqlconfig.Insert {
-		s.copySQL = "COPY " + s.Into.Quoted(quotes) + " (" + list + ") FROM STDIN (FORMAT " + format + ")"
+		columns := pick.If(list == "", "", " ("+list+")") // all columns may be generated
+		s.copySQL = "COPY " + s.Into.Quoted(quotes) + columns + " FROM STDIN (FORMAT " + format + ")"
 		return nil
 	}
 	s.fields = uint16(len(s.columns) + 1)

@@ -100,6 +100,9 @@ func (db *Database) CopyAndCount(ctx context.Context, c Conn, verb, into, from s
 	}
 	merger, list := db.System.Merger, strings.Join(columns, ", ")
 	statement := verb + " INTO " + into + " (" + list + ")" + merger.OverridingClause(c) + " SELECT " + list + " FROM " + from
+	if len(columns) == 0 { // all columns are generated
+		statement = verb + " INTO " + into + " SELECT FROM " + from
+	}
 	if slices.Contains(columns, identity) {
 		statement = merger.WithIdentity(into, statement)
 		db.MarkSessionAltered() // an error may leave the permission on
