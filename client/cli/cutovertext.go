@@ -63,8 +63,20 @@ func cutoverText(r *client.Cutover, back string) string {
 			return []string{p.Table, "not yet"}
 		}
 		return []string{p.Table, secondsText(*p.AgeSeconds) + " ago"}
-	}, "their proofs are newer; -o json has all")
+	}, otherProofsText(oldestFirst[min(len(oldestFirst), shownProofs):])+"; -o json has all")
 	return b.String()
+}
+
+// otherProofsText describes the tables that the text does not list.
+func otherProofsText(others []cutover.Proof) string {
+	unproved := len(slices.DeleteFunc(slices.Clone(others), func(p cutover.Proof) bool { return p.AgeSeconds != nil }))
+	switch unproved {
+	case 0:
+		return "their proofs are newer"
+	case len(others):
+		return "no proof yet"
+	}
+	return fmt.Sprintf("%d without a proof yet", unproved)
 }
 
 func secondsText(seconds float64) string {

@@ -34,7 +34,11 @@ func roundText(r *job.RoundEnd) string {
 		what += "; " + oneLine(r.Hint)
 	}
 	took := time.Duration(r.DurationMillis) * time.Millisecond
-	return fmt.Sprintf("round %d %s at %s in %s: %s", r.Number, r.State, r.Ended.Local().Format(time.DateTime), took, what)
+	when := r.Ended.Local().Format(time.DateTime) + " in " + took.String()
+	if r.Log != nil { // such a round mostly waits for changes, so its length is not the time of its work
+		when = r.Ended.Local().Format(time.DateTime) + ", following the log since " + r.Ended.Add(-took).Local().Format(time.DateTime)
+	}
+	return fmt.Sprintf("round %d %s at %s: %s", r.Number, r.State, when, what)
 }
 
 // writeLastRound adds the last round of a repeated run to a status or a summary, whose labels have this width.
