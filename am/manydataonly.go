@@ -3,9 +3,13 @@ package am
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/am/internal/lostrows"
 	"github.com/weft-hadoop/weft/am/internal/targetdb"
+	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
@@ -24,19 +28,71 @@ func (l *manyTables) refuseFirstDataOnly(ctx context.Context, list []job.Table) 
 	if len(jobs) == 0 {
 		return nil
 	}
-	var records map[sqlconn.Table]string
+	var targets []sqlconn.Table
+	for _, one := range jobs {
+		err := targetdb.With(one, o.Registry, o.Run, o.Log, func(db *sqldb.Database) error {
+			targets = append(targets, db.Target)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	var records, marks map[sqlconn.Table]string
 	err := targetdb.With(jobs[0], o.Registry, o.Run, o.Log, func(db *sqldb.Database) (err error) {
-		records, err = db.ReadList(ctx, sqldb.SyncedTable, []sqlconn.Table{db.Target})
+		if records, err = db.ReadList(ctx, sqldb.SyncedTable, targets); err == nil {
+			marks, err = db.ReadList(ctx, sqldb.CutoverTable, targets)
+		}
 		return err
 	})
-	if err != nil || len(records) > 0 {
-		return err
-	}
-	compared, err := catalogues.CompareDataOnly(ctx, catalogues.Options(o), list)
 	if err != nil {
 		return err
 	}
-	return joinRefusals(compared.Refusals())
+	if len(records) == 0 {
+		compared, err := catalogues.CompareDataOnly(ctx, catalogues.Options(o), list)
+		if err != nil {
+			return err
+		}
+		if err := joinRefusals(compared.Refusals()); err != nil {
+			return err
+		}
+	}
+	var refusals []*plugins.Error
+	for i, one := range jobs {
+		_, isSynced := records[targets[i]]
+		if _, isClosed := marks[targets[i]]; isSynced || isClosed { // a closed mirror has its own guard
+			continue
+		}
+		refusal, err := l.findLostRows(ctx, one)
+		if err != nil {
+			return err
+		}
+		if refusal != nil {
+			t := &list[slices.IndexFunc(list, func(t job.Table) bool { return t.Name == one.TableName() })]
+			t.Refusal, t.Hint, t.Advice = refusal.Err.Error(), refusal.Hint, refusal.Advice
+			refusals = append(refusals, refusal)
+		}
+	}
+	if len(records) > 0 {
+		return nil
+	}
+	return joinRefusals(refusals)
+}
+
+// findLostRows returns the refusal of a table whose first sync would delete rows, or nil. An error that lasts refuses only that table.
+func (l *manyTables) findLostRows(ctx context.Context, one *job.Spec) (*plugins.Error, error) {
+	o := l.catalog
+	loss, err := lostrows.Find(ctx, plan.Options{Spec: one, Run: o.Run, Registry: o.Registry, Log: o.Log}, false)
+	switch {
+	case err != nil && (ctx.Err() != nil || plugins.ClassOf(err) == plugins.Transient):
+		return nil, err
+	case err != nil:
+		refusal := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonOf(err), Err: fmt.Errorf("compare the keys of table %s: %w", one.TableName(), err)}
+		return refusal.WithAdvice(remedy.OfError(err)), nil
+	case loss.Count > 0:
+		return loss.Refusal(), nil
+	}
+	return nil, nil
 }
 
 // joinRefusals returns one error with the texts and hints of all, and with the reason of the first; nil if there is none.

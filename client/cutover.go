@@ -37,6 +37,9 @@ type CutoverOptions struct {
 	AcceptMissing []string
 	// Accept has the names of single objects that may be missing or different.
 	Accept []string
+	// Sequences names the columns whose ids come from a sequence of the target, each as NAME=TABLE.COLUMN,TABLE.COLUMN. The cut-over
+	// sets it beyond them. As NAME, * stands for each sequence that nothing else sets, and as TABLE for each table with that column.
+	Sequences []string
 	// AppAccount names the account of the application, or both names as OLD=NEW. It gets its rights in the target.
 	AppAccount string
 	// DetectWay lets a job by log compare its tables instead, if the mirror has never followed a log.
@@ -90,7 +93,7 @@ func cutOver(ctx context.Context, op *operation.Op, spec *job.Spec, o CutoverOpt
 	}
 	options := cutover.Options{Spec: op.Pooled(spec), Registry: op.Registry, Log: op.Log, IsDryRun: o.DryRun, OnlyPrepares: o.Prepare,
 		ProofAge: cmp.Or(o.ProofAge, DefaultProofAge), Idle: cmp.Or(o.Idle, DefaultIdle), Accepted: o.AcceptMissing, DetectsWay: o.DetectWay,
-		AcceptedObjects: o.Accept, ListTables: op.ListTables, Step: op.Step}
+		AcceptedObjects: o.Accept, Sequences: o.Sequences, ListTables: op.ListTables, Step: op.Step}
 	options.Differing = func(ctx context.Context, open *job.Spec, tables []job.Table) ([]string, error) {
 		return diff.DifferingTables(ctx, op, open, tables)
 	}

@@ -35,6 +35,8 @@ type DataOnly struct {
 	// Kept has the tables that both sides have, and that the job leaves out. KeptParents are those among them to which a
 	// moved table refers.
 	Kept, KeptParents []string
+	// Unselected has the tables of the target that get no rows, although the user has not excluded them.
+	Unselected []Unselected
 	// Concealing has the tables in which the job masks or drops a column that the target could take.
 	Concealing []string
 	// ExtraColumnsWithTriggers has the columns that only the target has, in a table whose trigger might fill them.
@@ -269,6 +271,7 @@ func (c *dataOnlyComparison) compareSchemas(ctx context.Context, one *job.Spec) 
 		if len(c.schemas) > 1 {
 			prefix = name + "."
 		}
+		c.result.Unselected = append(c.result.Unselected, c.schemas[name].findUnselected(c.Spec.Rules, name, prefix)...)
 		if err := c.compareOtherTables(ctx, c.schemas[name], prefix); err != nil {
 			return err
 		}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlmigrate"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -15,7 +14,7 @@ import (
 func (d *DataOnly) Refusals() (list []*plugins.Error) {
 	refuse := func(reason plugins.Reason, names []string, text string, hint plugins.Advice) {
 		if len(names) > 0 {
-			text += ": " + job.Lack{Count: len(names), Names: names}.Some()
+			text += ": " + strings.Join(names, ", ")
 			list = append(list, (&plugins.Error{Class: plugins.Fatal, Reason: reason, Err: errors.New(text)}).WithAdvice(hint))
 		}
 	}

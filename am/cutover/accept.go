@@ -41,6 +41,21 @@ func (c *cutover) refuseMissing(items []catalogues.Item, prefix, hint string) {
 // refuseItems adds a problem of a kind for the objects that the user has not accepted, and a note for the others. effect
 // says what accepting them does.
 func (c *cutover) refuseItems(kind string, items []catalogues.Item, prefix, hint, effect string) {
+	c.refuseListed(kind, items, missingText, prefix, hint, effect)
+}
+
+// refuseNames is refuseItems for objects about which the user must decide one by one, so it shows all names. noun is their kind.
+func (c *cutover) refuseNames(kind, noun string, names []string, prefix, hint, effect string) {
+	c.refuseListed(kind, itemsOf(noun, names), func(items []catalogues.Item) string {
+		var shown []string
+		for _, item := range items {
+			shown = append(shown, item.Name)
+		}
+		return noun + ": " + strings.Join(shown, ", ")
+	}, prefix, hint, effect)
+}
+
+func (c *cutover) refuseListed(kind string, items []catalogues.Item, list func([]catalogues.Item) string, prefix, hint, effect string) {
 	var accepted, refused []catalogues.Item
 	words := slices.Clone(c.Accepted)
 	for _, item := range items {
@@ -54,10 +69,10 @@ func (c *cutover) refuseItems(kind string, items []catalogues.Item, prefix, hint
 		}
 	}
 	if accepted != nil {
-		c.report.noteOnce(Finding{Kind: kind, Text: prefix + missingText(accepted)})
+		c.report.noteOnce(Finding{Kind: kind, Text: prefix + list(accepted)})
 	}
 	if refused != nil {
-		c.report.Problems = append(c.report.Problems, Finding{Kind: kind, Text: prefix + missingText(refused),
+		c.report.Problems = append(c.report.Problems, Finding{Kind: kind, Text: prefix + list(refused),
 			Hint: hint + ". --accept-missing=" + strings.Join(words, ",") + " " + effect + "; --accept NAME accepts one"})
 	}
 }

@@ -20,9 +20,9 @@ import (
 // checkBeforeFirstCopy lets a cut-over name all obstacles of a data-only move before it writes a row.
 func (c *cutover) checkBeforeFirstCopy(ctx context.Context) error {
 	if !c.spec.IsDataOnly() || !c.lacksTables() {
-		return nil
+		return c.checkLostRows(ctx)
 	}
-	return c.checkSides(ctx)
+	return each(ctx, c.checkSides, c.checkLostRows)
 }
 
 // compareSides compares the tables and columns of a data-only mirror with those of its source.
@@ -53,10 +53,10 @@ func (c *cutover) checkSides(ctx context.Context) error {
 	}
 	c.report.refuse("mirror", d.Concealing, "the mirror masks or drops columns of %s, although the target has them",
 		"an application needs the rows of its source: cut over without --mask, and give --drop only the columns that the target lacks")
-	c.refuseMissing(itemsOf("schemas", d.OtherSchemas), "the job moves no rows from the ", "add --schema '*'")
-	c.refuseItems("kept", itemsOf("kept tables", d.KeptParents), "moved rows refer to the ",
+	c.refuseNames("missing", "schemas", d.OtherSchemas, "the job moves no rows from the ", "add --schema '*'", "goes on without them")
+	c.refuseNames("kept", "kept tables", d.KeptParents, "moved rows refer to the ",
 		"an id may mean another row there than in the source. Move these tables too, with --take-over", "takes that risk")
-	c.refuseItems("extra", itemsOf("extra columns", d.ExtraColumnsWithTriggers), "a trigger may fill the ",
+	c.refuseNames("extra", "extra columns", d.ExtraColumnsWithTriggers, "a trigger may fill the ",
 		"no trigger fires for the moved rows. Fill these columns after DONE, before the application starts", "goes on")
 	c.noteNames("migrations", d.MigrationTables, "the tables of migration tools stay as the application has filled them")
 	c.noteNames("kept", d.Kept, "these tables keep the rows of the target, and get none from the source")
@@ -64,37 +64,29 @@ func (c *cutover) checkSides(ctx context.Context) error {
 	c.noteNames("missing", d.LeftOutColumns, "only the source has these columns, and the job leaves them out")
 	c.noteNames("extra", d.ExtraTables, "only the target has these tables, which stay as they are")
 	c.noteNames("extra", d.ExtraColumns, "only the target has these columns, which get their defaults")
+	if err := c.checkUnselected(ctx, d.Unselected); err != nil {
+		return err
+	}
 	return each(ctx, c.checkExtraSequences, c.findLargeObjects)
 }
 
 // checkExtraSequences refuses the sequences that weft cannot set, because they have neither a column nor a namesake in the
 // source. The application may take its ids from them, and keep that counter in a table where the system has no sequences.
 func (c *cutover) checkExtraSequences(ctx context.Context) error {
-	if c.list == nil {
-		return nil
-	}
-	return c.withBoth(func(source sqlschema.Database, target *sqldb.Database) (err error) {
-		var pairs []sequencePair
-		if source != nil {
-			if pairs, err = c.pairSequences(ctx, source, target); err != nil {
-				return err
-			}
-		}
+	return c.withBoth(func(source sqlschema.Database, target *sqldb.Database) error {
+		found, err := c.findSequences(ctx, source, target)
 		var names []string
-		for _, schemas := range c.schemaPairs() {
-			unset, err := target.SchemaSystem().Sequences.ListUnset(ctx, target.QuerySchema, schemas[1])
-			if err != nil {
-				return err
-			}
-			for _, sequence := range unset {
-				if !slices.ContainsFunc(pairs, func(p sequencePair) bool { return p.to == sequence }) {
-					names = append(names, sequence.Name)
-				}
-			}
+		for _, sequence := range found.unset {
+			names = append(names, sequence.Name)
+			c.report.Missing = append(c.report.Missing, catalogues.Item{Kind: "counters", Name: sequence.Name,
+				Reason: "no column and no sequence of the source tells its value. Replace NEXT by a number beyond all ids that the application takes from it",
+				Ready:  target.SchemaSystem().Sequences.AdvanceSQL(sequence, "NEXT")})
 		}
-		c.refuseItems("counters", itemsOf("counters", names), "no column and no sequence of the source tells the values of these ",
-			"they may give an id that a moved row has. Set each sequence beyond the ids of the source after DONE, before the application starts", "leaves that to you")
-		return nil
+		c.refuseNames("counters", "counters", names, "no column and no sequence of the source tells the values of these ",
+			"they may give an id that a moved row has. Name the columns that have their ids, with --sequence NAME=TABLE.COLUMN,TABLE.COLUMN. "+
+				"As NAME, * stands for all of them, and as TABLE for each table with that column. "+
+				"Or set them yourself after DONE, before the application starts: --missing-sql FILE writes a statement for each", "leaves that to you")
+		return err
 	})
 }
 

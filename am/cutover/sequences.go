@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/big"
 	"slices"
 	"strings"
@@ -16,22 +17,23 @@ import (
 
 // This file sets the sequences that the user or the application has created. schemacopy sets those that it has copied.
 
-// moveSequences lets each sequence of the target go on where the source's of the same name stands. A dry run only reads
-// them. A job with one table moves no other objects.
+// moveSequences lets each sequence of the target go on where the source's of the same name stands, and beyond the columns
+// that the user has named. A dry run only reads them.
 func (c *cutover) moveSequences(ctx context.Context) error {
-	if c.list == nil {
-		return nil
-	}
 	return c.withBoth(func(source sqlschema.Database, target *sqldb.Database) error {
-		if source == nil || target.SchemaSystem() == nil || source.SchemaSystem() == target.SchemaSystem() && !c.spec.IsDataOnly() {
-			return nil
-		}
-		pairs, err := c.pairSequences(ctx, source, target)
+		found, err := c.findSequences(ctx, source, target)
 		var failed, reasons []string
-		for _, pair := range pairs {
-			if failure := pair.move(ctx, source, target, c.IsDryRun); failure != nil {
-				failed, reasons = append(failed, pair.to.Name), append(reasons, pair.to.Name+": "+failure.Error())
+		note := func(sequence sqlconn.Table, failure error) {
+			if failure != nil {
+				failed, reasons = append(failed, sequence.Name), append(reasons, sequence.Name+": "+failure.Error())
 			}
+		}
+		for _, pair := range found.pairs {
+			note(pair.to, pair.move(ctx, source, target, c.IsDryRun))
+		}
+		ids := idRanges{target, map[string]*big.Int{}}
+		for _, sequence := range slices.SortedFunc(maps.Keys(found.named), func(a, b sqlconn.Table) int { return strings.Compare(a.String(), b.String()) }) {
+			note(sequence, ids.advance(ctx, sequence, found.named[sequence], c.IsDryRun))
 		}
 		if failed != nil {
 			c.refuseCounters(Finding{Kind: "counters",
@@ -40,6 +42,41 @@ func (c *cutover) moveSequences(ctx context.Context) error {
 		}
 		return errors.Join(err, ctx.Err())
 	})
+}
+
+// foundSequences sorts the sequences of the target that no sync sets.
+type foundSequences struct {
+	pairs []sequencePair
+	named map[sqlconn.Table][]idColumn
+	// unset has those of a data-only move about which weft knows nothing.
+	unset []sqlconn.Table
+}
+
+// findSequences finds only the named sequences in a job with one table, which moves no other objects. source may be nil.
+func (c *cutover) findSequences(ctx context.Context, source sqlschema.Database, target *sqldb.Database) (found foundSequences, err error) {
+	system, isDataOnly := target.SchemaSystem(), c.spec.IsDataOnly()
+	if system == nil {
+		return found, nil
+	}
+	if c.list != nil && source != nil && (isDataOnly || source.SchemaSystem() != system) {
+		if found.pairs, err = c.pairSequences(ctx, source, target); err != nil {
+			return found, err
+		}
+	}
+	if c.list != nil && isDataOnly {
+		for _, group := range bySchema(c.tables) {
+			unset, err := system.Sequences.ListUnset(ctx, target.QuerySchema, group[0].target.Schema)
+			if err != nil {
+				return found, err
+			}
+			found.unset = append(found.unset, slices.DeleteFunc(unset, func(sequence sqlconn.Table) bool {
+				return slices.ContainsFunc(found.pairs, func(p sequencePair) bool { return p.to == sequence })
+			})...)
+		}
+	}
+	found.named, err = c.findNamedSequences(ctx, target, found.unset)
+	found.unset = slices.DeleteFunc(found.unset, func(sequence sqlconn.Table) bool { return found.named[sequence] != nil })
+	return found, err
 }
 
 // sequencePair is a sequence of the source with the one that replaces it.
@@ -84,27 +121,31 @@ func (m *mirror) schemaPairs() (schemas [][2]string) {
 	return schemas
 }
 
-// move also sets a sequence that seems to be far enough, because the state of MariaDB's includes its cache.
 func (p sequencePair) move(ctx context.Context, source sqlschema.Database, target sqlschema.Target, isDryRun bool) error {
 	want, err := readSequence(ctx, source, p.from)
 	if err != nil {
 		return fmt.Errorf("it cannot be read in the source: %w", err)
 	}
-	have, err := readSequence(ctx, target, p.to)
+	return advanceSequence(ctx, target, p.to, want.Counter, isDryRun)
+}
+
+// advanceSequence also sets a sequence that seems to be far enough, because the state of MariaDB's includes its cache.
+func advanceSequence(ctx context.Context, target sqlschema.Target, sequence sqlconn.Table, want sqlconn.Counter, isDryRun bool) error {
+	have, err := readSequence(ctx, target, sequence)
 	switch {
 	case err != nil:
 		return fmt.Errorf("it cannot be read in the target: %w", err)
 	case (have.Step < 0) != (want.Step < 0):
 		return errors.New("it counts in the other direction in the target")
-	case (sqlconn.Counter{Next: have.last, Step: have.Step}).IsBehind(want.Counter):
+	case (sqlconn.Counter{Next: have.last, Step: have.Step}).IsBehind(want):
 		return fmt.Errorf("it ends at %s in the target, but the source has reached %s", have.last, want.Next)
 	case isDryRun:
 		return nil
 	}
-	if err := target.ChangeSchema(ctx, []string{target.SchemaSystem().Sequences.AdvanceSQL(p.to, want.Next)}); err != nil {
+	if err := target.ChangeSchema(ctx, []string{target.SchemaSystem().Sequences.AdvanceSQL(sequence, want.Next)}); err != nil {
 		return fmt.Errorf("the target refuses %s: %w", want.Next, err)
 	}
-	if have, err = readSequence(ctx, target, p.to); err == nil && have.IsBehind(want.Counter) {
+	if have, err = readSequence(ctx, target, sequence); err == nil && have.IsBehind(want) {
 		return fmt.Errorf("it has not reached %s in the target", want.Next)
 	}
 	return err

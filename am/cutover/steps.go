@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
@@ -35,6 +36,8 @@ type Options struct {
 	Accepted []string
 	// AcceptedObjects has the names of single objects that may be missing or different.
 	AcceptedObjects []string
+	// Sequences names the columns whose ids come from a sequence of the target, each as NAME=TABLE.COLUMN,TABLE.COLUMN.
+	Sequences []string
 	// Account is that of the application.
 	Account Account
 	// DetectsWay lets the job compare its tables in place of reading the log, if the mirror has no position in one.
@@ -71,6 +74,8 @@ type cutover struct {
 	backFrom cdc.Position
 	// watched has the free sequences of the source as they were after the last sync; nil before that.
 	watched *sequenceWatch
+	// named has the entries of Options.Sequences.
+	named []sequenceColumns
 	// counters has the sequences of each table as the last check has found them in the source.
 	counters [][]sqlconn.Counter
 	// listings has the catalogs as the last check of the schema has found them; nil before that.
@@ -113,7 +118,7 @@ func (c *cutover) run(ctx context.Context) (err error) {
 		}
 		defer announcer.Close() // the server ends the lock with the session
 	}
-	if err := c.eachCheck(ctx, c.readMarks, c.checkMovedBack, c.readMirror); err != nil {
+	if err := c.eachCheck(ctx, c.readMarks, c.checkMovedBack, c.readMirror, c.readSequenceColumns); err != nil {
 		return err
 	}
 	switch {
@@ -123,7 +128,7 @@ func (c *cutover) run(ctx context.Context) (err error) {
 	case c.state != stateOpen:
 		return c.untilProblem(ctx, c.finish, c.checkAccount, c.grantAccount, c.reverse, c.cleanUp)
 	case c.IsDryRun:
-		return c.eachCheck(ctx, c.checkSession, c.checkSlot, c.checkPrune, c.checkMassDrop, c.checkLastSync, c.checkAccess, c.forecast, c.checkPrepared)
+		return c.eachCheck(ctx, c.checkSession, c.checkSlot, c.checkPrune, c.checkMassDrop, c.checkLastSync, c.checkAccess, c.forecast, c.checkPrepared, c.checkLostRows)
 	case c.OnlyPrepares:
 		return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.checkPrune, c.checkBeforeFirstCopy, c.catchUp, c.prove, c.checkPrepared)
 	}
@@ -295,16 +300,28 @@ func mayComeFromOtherRun(r *job.Result) bool {
 
 // failureOf describes a sync that has not succeeded, by the first table that has a cause of its own.
 func failureOf(r *job.Result) Finding {
-	f := Finding{Kind: "sync", Text: "the sync " + r.RunID + " has not succeeded: " + r.Cause, Hint: r.Hint}
+	f := Finding{Kind: "sync", Text: "the sync " + r.RunID + " has not succeeded: " + r.Cause, Hint: hintAfterSync(r, r.Reason, r.Remedies())}
 	failed := slices.DeleteFunc(slices.Clone(r.Tables), func(t job.TableResult) bool { return t.Cause == "" })
 	for _, t := range failed {
 		f.Tables = append(f.Tables, t.Table)
 	}
 	if len(failed) > 0 {
 		shown := job.WithOwnCause(failed)[0]
-		f.Text, f.Hint = f.Text+". Table "+shown.Table+": "+shown.Cause, shown.Hint
+		f.Text, f.Hint = f.Text+". Table "+shown.Table+": "+shown.Cause, hintAfterSync(r, shown.Reason, shown.Remedies())
 	}
 	return f
+}
+
+// hintAfterSync keeps those remedies of a failed sync that let the cut-over end. That runs a new sync, and needs all rows.
+func hintAfterSync(r *job.Result, reason plugins.Reason, hint plugins.Advice) string {
+	kept := remedy.Before(hint, func(offer remedy.Remedy) bool { return offer.IsResume() || offer.Is(remedy.ErrorLimit, remedy.Upsert) })
+	switch {
+	case kept != remedy.None, hint == remedy.None:
+		return kept.String()
+	case reason == job.ReasonErrorLimit:
+		return dirtyRowsHint(r)
+	}
+	return "correct the cause, and repeat the command"
 }
 
 // isUnproved reports whether a table that follows the log must be compared.

@@ -99,17 +99,25 @@ func (c *cutover) checkTarget(ctx context.Context) error {
 
 // checkRows refuses dirty rows. The target has their old versions, or lacks them.
 func (c *cutover) checkRows(context.Context) error {
-	isDirty, hint := map[string]bool{}, "correct these rows in the source, or give their columns a type that holds them"
+	isDirty := map[string]bool{}
 	if c.last != nil {
 		isDirty[""] = c.last.RowsDirty > 0
 		for _, t := range c.last.Tables {
 			isDirty[t.Table] = t.RowsDirty > 0
 		}
-		hint += "; weft dirty " + c.last.RunID + " shows them"
 	}
 	c.report.refuse("dirty", c.namesWhere(func(t table) bool { return isDirty[t.spec.TableName()] || t.stored.HasDirtyRows }),
-		"the target is missing dirty rows of %s", hint)
+		"the target is missing dirty rows of %s", dirtyRowsHint(c.last))
 	return nil
+}
+
+// dirtyRowsHint takes the sync that has met the rows, or nil.
+func dirtyRowsHint(r *job.Result) string {
+	hint := "correct these rows in the source, or give their columns a type that holds them"
+	if r != nil {
+		hint += "; weft dirty " + r.RunID + " shows them"
+	}
+	return hint
 }
 
 // checkCounters finds the sequences and auto-increments that would give a number twice. Each sync sets them, so a dry run

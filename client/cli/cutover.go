@@ -66,6 +66,7 @@ Name the SOURCE and TARGET of weft sync with the same flags, or its job file.`,
 	flags.StringSliceVar(&f.AcceptMissing, "accept-missing", nil, "go on although the target is missing objects of these `KINDS`, such as views,counters")
 	flags.Lookup("accept-missing").NoOptDefVal = cutover.AllKinds
 	flags.StringArrayVar(&f.Accept, "accept", nil, "go on although the object with this `NAME` is missing or different")
+	flags.StringArrayVar(&f.Sequences, "sequence", nil, "set a sequence of the target beyond the ids in some columns, as `NAME=TABLE.COLUMN,...`; NAME and TABLE may be *")
 	flags.StringVar(&f.AppAccount, "app-account", "", "give the application's account of this `NAME` the rights that it has in the source; OLD=NEW if the names differ")
 	addMissingSQLFlag(cmd, &f.missingSQL)
 	flags.BoolVar(&f.reverse, "reverse", false, "let a sync from the target back into the source begin without a copy")
@@ -89,7 +90,7 @@ func (f *cutoverFlags) addSyncFlags(cmd *cobra.Command) {
 	flags.StringArrayVarP(&sync.job.params, "param", "p", nil, "value of a variable, as name=value")
 	flags.BoolVar(&sync.job.load.Prune, "prune", false, "drop weft's tables and columns that were dropped in the source")
 	flags.StringArrayVar(&sync.job.load.Rebuild, "rebuild", nil, "rebuild this `TABLE` from its source")
-	flags.BoolVar(&sync.job.load.AllowMassDelete, "allow-mass-delete", false, "let the last sync delete more than half of a table")
+	flags.BoolVar(&sync.job.load.AllowMassDelete, "allow-mass-delete", false, "let a sync delete more than half of a table, and let --take-over delete the rows that only the target has")
 	sync.follow.addProgress(cmd)
 	flags.String("state-dir", "", "folder for the state of runs (default ~/.weft)")
 }

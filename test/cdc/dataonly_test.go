@@ -27,7 +27,7 @@ func newDataOnlyMove(t *testing.T, source, target *dbrig.Database) move {
 		target.Exec("CREATE TABLE orders (id smallint AUTO_INCREMENT PRIMARY KEY, n smallint NOT NULL)", "CREATE TABLE journal (id int AUTO_INCREMENT PRIMARY KEY, n int)",
 			"CREATE TRIGGER log AFTER INSERT ON orders FOR EACH ROW INSERT INTO journal (n) VALUES (new.n)")
 	}
-	target.Exec("CREATE TABLE plans (id int PRIMARY KEY, name varchar(9) NOT NULL)", "INSERT INTO plans VALUES (1, 'free')",
+	target.Exec("CREATE TABLE plans (id int PRIMARY KEY, name varchar(9) NOT NULL)", "INSERT INTO plans VALUES (7, 'trial')",
 		"CREATE TABLE alembic_version (version_num varchar(32) PRIMARY KEY)", "INSERT INTO alembic_version VALUES ('new')")
 	return m
 }

@@ -126,7 +126,7 @@ func pairWithTarget(ctx context.Context, r *openrun.Run, result *Table) (p table
 	result.Table = cmp.Or(r.Table.Name, result.Target)
 	contents, err := target.Contents(ctx)
 	if err == nil {
-		p.target, err = describeContents(ctx, op, &source, contents)
+		p.target, err = describeContents(ctx, p.source.Options, contents)
 	}
 	p.isMissing = plugins.ReasonOf(err) == plugins.ReasonNotFound
 	if err != nil && !p.isMissing {
@@ -171,28 +171,13 @@ func (p *tablePair) followJob(contents plugins.Contents, steps transform.Steps, 
 	return nil
 }
 
-// noSettings is the empty configuration of a reader that a writer has set up.
-type noSettings struct{}
-
-// Validate implements plugins.Config.
-func (*noSettings) Validate() []plugins.Finding { return nil }
-
-// describeContents describes a target as the source of a job of its own, whose only plugin is the reader of contents.
-func describeContents(ctx context.Context, op *operation.Op, source *job.Spec, contents plugins.Contents) (tableread.Table, error) {
-	name := source.Writer.Plugin
-	registry, err := plugins.NewRegistry(plugins.Plugin{
-		Name:            name,
-		NewReaderConfig: func() plugins.Config { return new(noSettings) },
-		NewReader:       func(_ plugins.Config, setup plugins.Setup) (plugins.Reader, error) { return contents.NewReader(setup) },
-	})
+// describeContents describes the target of a job as a table.
+func describeContents(ctx context.Context, source plan.Options, contents plugins.Contents) (tableread.Table, error) {
+	o, err := source.OfContents(contents)
 	if err != nil {
 		return tableread.Table{}, err
 	}
-	spec := &job.Spec{Name: source.Name, Dialect: plugins.DialectNative, Setting: source.Setting, Pool: source.Pool,
-		Reader: job.Side{Plugin: name, Config: []byte("{}")}, Writer: job.Side{Config: []byte("{}")}}
-	spec.Setting.CurrentRows = false
-	spec.Setting.RequireEmptyTarget = true // so it reads all columns, as a copy does
-	return tableread.DescribeWith(ctx, plan.Options{Spec: spec, Run: "diff", Registry: registry, Log: op.Log})
+	return tableread.DescribeWith(ctx, o)
 }
 
 // DifferingTables compares some tables of a job as they are now.

@@ -1,0 +1,3 @@
+// Package lostrows finds the rows that the first sync of an SQL table would delete, because only the target has their keys.
+// An application may need them, as it needs the history of its migrations, which differs between the systems.
+package lostrows
