@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/ui/page"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -21,11 +22,16 @@ func (c *call) spellHint(text *client.JobText, hint string, advice plugins.Advic
 		return hint
 	}
 	var words strings.Builder
+	var controls []string
 	for _, part := range remedy.Of(hint, advice).Parts() {
 		if control, step := c.controlOf(text, remedy.Remedy(part.Remedy)); control != "" {
 			part.Text = c.text("control.inStep", control, c.text("editor.step."+step))
+			controls = append(controls, part.Text)
 		}
 		words.WriteString(part.Text)
+	}
+	if c.lang != page.English && controls != nil { // the words of the hint are English
+		return c.text("named.original", strings.Join(controls, "\n"), hint)
 	}
 	return words.String()
 }

@@ -11,8 +11,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/page"
 )
 
@@ -134,4 +136,15 @@ func TestRefusedBackFillIsChinese(t *testing.T) {
 	r := u.newRequest(http.MethodPost, "/job/back-fill", strings.NewReader(u.formOf("a.json", "first", "2026-03-01", "last", "2026-03-01").Encode()))
 	r.Header.Set("Accept-Language", "zh-CN")
 	u.serve(r).want(400, "未启动任何运行：该作业在本服务器上没有调度。")
+}
+
+func TestChineseHintNamesItsControlOnALineOfItsOwn(t *testing.T) {
+	u := newTestUI(t)
+	c := u.newCall(nil, u.newRequest(http.MethodGet, "/", nil))
+	c.lang = page.Chinese
+	hint := remedy.Hint("add %s if the rows may stay", remedy.Append)
+	lines := strings.Split(c.spellHint(client.NewJobText(`{"weft": 1, "job": {"content": [{}]}}`), hint.String(), hint), "\n")
+	if !strings.Contains(lines[0], c.text("editor.mode.append")) || lines[len(lines)-1] != hint.String() {
+		t.Errorf("the hint has the lines %q", lines)
+	}
 }
