@@ -203,7 +203,11 @@ func (im *importer) check(t *translation, text string) error {
 	if zone, err := time.LoadLocation(j.Spec().Setting.Zone); err == nil && t.isZoned && !isSameZone(zone, im.Zone, im.Now) {
 		t.block("its own time zone is not %s, so its variables would get other times than DataX-Web gives them", im.Zone)
 	}
-	if t.lacksEnd && im.Client.Summarize(t.file, []byte(text)).MayAppend {
+	mayAppend := im.Client.Summarize(t.file, []byte(text)).MayAppend
+	if len(t.parents) > 0 && (t.hasWindow || mayAppend && !j.UsesClock()) {
+		t.advise("unlike in DataX-Web, it does not follow a start of its parent by hand, because it could load the same rows again")
+	}
+	if t.lacksEnd && mayAppend {
 		t.block("its condition has the start of its increment but not the end, so a late run appends rows that the next one reads again")
 	}
 	if t.times == "" || len(t.blockers) > 0 {

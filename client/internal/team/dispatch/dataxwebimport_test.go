@@ -66,7 +66,7 @@ func TestSecondImportKeepsEdits(t *testing.T) {
 	for id, want := range map[int]dataxweb.Outcome{1: dataxweb.Updated, 2: dataxweb.Kept, 3: dataxweb.Kept, 4: dataxweb.Kept,
 		5: dataxweb.Removed, 6: dataxweb.Kept, 7: dataxweb.Kept, 8: dataxweb.Updated} {
 		j := report[id]
-		if j.Outcome != want || j.IsActive || (len(j.NeedsPerson) > 0) != (id == 4) || (len(j.Advice) > 0) != (id == 3 || id == 5) {
+		if j.Outcome != want || j.IsActive || (len(j.NeedsPerson) > 0) != (id == 4) || (len(j.Advice) > 0) != (id == 3 || id == 5 || id == 8) {
 			t.Errorf("job %d: %+v, want %s", id, j, want)
 		}
 	}
@@ -118,8 +118,9 @@ func TestImportMarksActiveJobsThatCouldDoubleRows(t *testing.T) {
 	wantMarked := func(want ...int) {
 		t.Helper()
 		for id, j := range w.importAll() {
-			text, wasNeverStarted := w.read(j.File), id == 4 // the report says so, and nothing else
-			if strings.Contains(text, `"stillRunsIn": "DataX-Web"`) != slices.Contains(want, id) || (len(j.Advice) > 0) != wasNeverStarted {
+			text, advice := w.read(j.File), map[int]string{2: "by hand", 3: "by hand", 4: "was stopped"}[id]
+			hasRightAdvice := advice == "" && len(j.Advice) == 0 || advice != "" && len(j.Advice) == 1 && strings.Contains(j.Advice[0], advice)
+			if strings.Contains(text, `"stillRunsIn": "DataX-Web"`) != slices.Contains(want, id) || !hasRightAdvice {
 				t.Errorf("job %d: %+v\n%s", id, j, text)
 			}
 		}
