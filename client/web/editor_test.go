@@ -215,7 +215,7 @@ func TestReviewIsNotReadyIfThePlanFails(t *testing.T) {
 
 func TestUploadsStayInTheirFolderAndLimits(t *testing.T) {
 	u, outside := newTestUI(t), t.TempDir()
-	const id, linked = "0123456789ab", "ffffffffffff"
+	const id, linked = "0123456789ab-0123456789ab", "ffffffffffff-ffffffffffff"
 	upload := func(id, name, content string) testAnswer {
 		r := u.newRequest("POST", "/editor/upload/"+id+"?name="+url.QueryEscape(name), io.MultiReader(strings.NewReader(content)))
 		r.Header.Set("Content-Type", "application/octet-stream")
@@ -225,6 +225,7 @@ func TestUploadsStayInTheirFolderAndLimits(t *testing.T) {
 	for _, name := range []string{"", "../../a.json", outside + "/a", ".hidden", "*.csv", "${x}.csv", "a\n"} {
 		upload(id, name, "1").want(400)
 	}
+	upload("0123456789ab", "a.csv", "1").want(400) // the folder of a saved job
 	upload("..%2F", "a.json", "1").want(400)
 	upload(id, "b.csv", strings.Repeat("x", maxBody+1)).want(413)
 	folder := u.jobs.Name() + "/" + uploadsFolder + "/"

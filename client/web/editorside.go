@@ -17,9 +17,11 @@ type sideView struct {
 	// Which is "reader" or "writer".
 	Which string
 	// IsNew says that the user has just entered the connection, so it is tested.
-	IsNew       bool
-	Place       jobPlace
-	UploadID    string
+	IsNew    bool
+	Place    jobPlace
+	UploadID string
+	// Uploads are the names of the uploaded files that the job reads.
+	Uploads     []string
 	Systems     []system
 	Connections []shownConnection
 	Plugins     []plugins.Description
@@ -98,6 +100,7 @@ func (e *editor) side(which string) (*sideView, []field) {
 
 func showSource(e *editor) (any, error) {
 	v, rest := e.side("reader")
+	v.Uploads = e.uploadedFiles()
 	isOfOneTable := func(f field) bool { return v.HasRules && !f.IsSet && (f.Key == "table" || f.Key == "sheet") }
 	v.Other = groupFields("reader-other", slices.DeleteFunc(rest, isOfOneTable))
 	return v, nil
@@ -178,6 +181,8 @@ func (e *editor) editSide(which string) (err error) {
 	case e.action == "uploaded" && which == "reader":
 		e.isLocated = true
 		return e.draft.SetLocation(e.text, which, filepath.Join(e.jobs.Name(), uploadsFolder, e.uploadID())+"/", "")
+	case strings.HasPrefix(e.action, unloadPrefix):
+		return e.removeUpload(strings.TrimPrefix(e.action, unloadPrefix))
 	case e.action == "path":
 		path := strings.TrimSpace(value("path"))
 		if path != "" && !filepath.IsAbs(path) && !strings.Contains(path, ":") {

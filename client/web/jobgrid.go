@@ -68,7 +68,7 @@ func (c *call) gridOf(file listedFile, runs []listedRun) jobGrid {
 	if len(runs) == 0 {
 		return jobGrid{}
 	}
-	columns := stateOf[watched[gridRun]](c.Server).of(file.Name)
+	columns := stateOf[watched[gridRun]](c.Server).of(file.File + " " + file.identity.Key())
 	known := columns.items()
 	read := columns.get(tablePace, func(ctx context.Context) (list []gridRun, _ error) {
 		for _, run := range slices.Backward(runs[:min(len(runs), runsOfGrid)]) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/identity"
 	"github.com/weft-hadoop/weft/client/internal/team"
 )
 
@@ -24,11 +25,12 @@ const (
 // listedFile is a JSON file in the job folder. JobSummary is nil if it is no job.
 type listedFile struct {
 	*client.JobSummary
-	File    string
-	Digest  string // of the text that JobSummary describes
-	names   jobNames
-	size    int64
-	changed time.Time
+	File     string
+	Digest   string // of the text that JobSummary describes
+	identity identity.Identity
+	names    jobNames
+	size     int64
+	changed  time.Time
 }
 
 // CanStart reports whether the job can run as it is.
@@ -66,13 +68,14 @@ func (s *Server) listFile(name string, before listedFile) listedFile {
 		return listedFile{}
 	}
 	if info.Size() == before.size && info.ModTime().Equal(before.changed) {
-		return before
+		return s.withIdentity(before)
 	}
 	text, err := s.jobs.ReadFile(name)
 	if err != nil {
 		return listedFile{}
 	}
-	return listedFile{s.client.Summarize(name, text), name, s.seenDigest(text), namesIn(text), info.Size(), info.ModTime()}
+	return s.withIdentity(listedFile{JobSummary: s.client.Summarize(name, text), File: name, Digest: s.seenDigest(text), names: namesIn(text),
+		size: info.Size(), changed: info.ModTime()})
 }
 
 // listedJob is a row of the list of jobs.
@@ -92,16 +95,11 @@ func (c *call) jobList() error {
 	positions, more := c.allPositions()
 	g.LocalPending, g.ClusterPending = g.LocalPending || more.LocalPending || !files.ready, g.ClusterPending || more.ClusterPending
 	g.Local, g.Cluster = cmp.Or(c.problemOf(files.err), g.Local, more.Local), cmp.Or(g.Cluster, more.Cluster)
-	recent := map[string][]listedRun{}
-	for _, r := range runs {
-		if len(recent[r.Job]) < recentRuns {
-			recent[r.Job] = append(recent[r.Job], r)
-		}
-	}
+	runsOf, positionsOf := runsByFile(shown, runs), ownPositions(positions, runs)
 	var jobs []listedJob
 	for _, f := range shown {
-		own := positions[f.Name]
-		jobs = append(jobs, listedJob{c.withScheduledParams(f), recent[f.Name], own[:min(len(own), somePositions)], len(own)})
+		recent, own := runsOf[f.File], positionsOf(f)
+		jobs = append(jobs, listedJob{c.withScheduledParams(f), recent[:min(len(recent), recentRuns)], own[:min(len(own), somePositions)], len(own)})
 	}
 	return c.list("jobs", "joblist", struct {
 		listPage

@@ -99,7 +99,9 @@ func (c *call) jobPage() (err error) {
 	}
 	var runs []listedRun
 	runs, v.Gaps = c.allRuns()
-	runs = runFilter{Job: v.Name}.apply(runs)
+	positions, _ := c.allPositions() // the list of runs has the same gaps
+	own := ownPositions(positions, runs)(v.listedFile)
+	runs = v.ownRuns(runs)
 	if v.RunCount = len(runs); v.RunCount > 0 {
 		v.Last, v.On = &runs[0], client.Backend(runs[0].Backend)
 	}
@@ -109,8 +111,6 @@ func (c *call) jobPage() (err error) {
 	v.Grid = c.gridOf(v.listedFile, runs)
 	v.Rows = trendOf(v.Grid.Runs, func(r gridRun) float64 { return float64(max(r.Rows, 0)) })
 	v.Time = trendOf(v.Grid.Runs, func(r gridRun) float64 { return r.Took.Seconds() })
-	positions, _ := c.allPositions() // the list of runs has the same gaps
-	own := positions[v.Name]
 	v.Positions, v.MorePositions = own[:min(len(own), somePositions)], max(len(own)-somePositions, 0)
 	v.Planned = c.plannedRunsOf(v.File)
 	if c.isFragment() {

@@ -101,13 +101,13 @@ func TestRunAgainNeedsTheSameJob(t *testing.T) {
 	u.runFile(newTestUI(t).csvJob("orders", "1\n"), "foreign")
 	u.get("/runs/own?backend=local").want(200, `id="run-again"`)
 	u.post("/runs", u.formOf("orders.json")).want(409, "have them twice")
-	u.await("/runs/foreign?backend=local", `id="job-link"`).lacks(`id="run-again"`)
+	u.get("/runs/foreign?backend=local").want(200).lacks(`id="job-link"`, `id="run-again"`)
 	u.get("/job?file=../orders.json").want(404)
 	watcher := newTestUI(t, func(o *Options) {
 		*o = u.options
 		o.ReadOnly = true
 	})
-	watcher.await("/job?file=orders.json", "/runs/own?").lacks(`action="/runs"`, `href="/editor`)
+	watcher.await("/job?file=orders.json", "/runs/own?").lacks("/runs/foreign?", `action="/runs"`, `href="/editor`)
 }
 
 func TestEndpointsHaveNoLogin(t *testing.T) {

@@ -65,8 +65,8 @@ func (names *jobNames) addTables(key string, n *jsontree.Node) {
 
 // tablesOfRun has the tables of the newest run of a job with many tables.
 type tablesOfRun struct {
-	job, run string
-	tables   []string
+	run    string
+	tables []string
 }
 
 // listedTables has the tables of runs on both back ends.
@@ -89,21 +89,20 @@ func (s *Server) jobSearch(search string, files []listedFile, runs []listedRun) 
 	return func(f listedFile) bool {
 		own := []string{f.File, f.Name, f.Source, f.Target, f.From.Address(), f.To.Address(), f.From.Object, f.To.Object,
 			f.From.Database + "." + f.From.Object, f.To.Database + "." + f.To.Object}
-		return found(slices.Concat(own, f.names.tables, tablesOfJob[f.Name])...)
+		return found(slices.Concat(own, f.names.tables, tablesOfJob[f.File])...)
 	}
 }
 
-// tablesOfRuns returns the tables that the jobs with many tables had in their newest runs, by the names of the jobs.
+// tablesOfRuns returns the tables that the jobs with many tables had in their newest runs, by the files of the jobs.
 func (s *Server) tablesOfRuns(files []listedFile, runs []listedRun) map[string][]string {
-	isWanted := map[string]bool{}
-	for _, f := range files {
-		isWanted[f.Name] = isWanted[f.Name] || f.names.hasRules
-	}
 	var newest []listedRun
-	for _, r := range runs {
-		if isWanted[r.Job] {
-			newest = append(newest, r)
-			isWanted[r.Job] = r.State == client.Failed // it may have failed before it knew its tables
+	filesOfRun := map[string][]string{}
+	for file, own := range runsByFile(slices.DeleteFunc(slices.Clone(files), func(f listedFile) bool { return !f.names.hasRules }), runs) {
+		for _, r := range own {
+			newest, filesOfRun[r.RunID] = append(newest, r), append(filesOfRun[r.RunID], file)
+			if r.State != client.Failed { // a failed one may not have known its tables
+				break
+			}
 		}
 	}
 	state := stateOf[listedTables](s)
@@ -126,7 +125,9 @@ func (s *Server) tablesOfRuns(files []listedFile, runs []listedRun) map[string][
 	})
 	byJob := map[string][]string{}
 	for _, r := range all {
-		byJob[r.job] = append(byJob[r.job], r.tables...)
+		for _, file := range filesOfRun[r.run] {
+			byJob[file] = append(byJob[file], r.tables...)
+		}
 	}
 	return byJob
 }
@@ -141,7 +142,7 @@ func (s *Server) readTablesOfRun(ctx context.Context, listed listedRun) tablesOf
 	if err != nil || len(tables) == 0 && !listed.State.Final() {
 		return tablesOfRun{}
 	}
-	found := tablesOfRun{job: listed.Job, run: listed.RunID}
+	found := tablesOfRun{run: listed.RunID}
 	for _, t := range tables {
 		found.tables = append(found.tables, t.Table, t.Target)
 	}

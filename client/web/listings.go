@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/identity"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
@@ -23,7 +24,11 @@ func (h *listings) close() {
 }
 
 // listedRun is a run in a list.
-type listedRun struct{ client.Summary }
+type listedRun struct {
+	client.Summary
+	// identity is that of its job; nil if only the name is known.
+	identity *identity.Identity
+}
 
 // Link is the address of the run's page.
 func (r listedRun) Link() string { return runLink(r.RunID, client.Backend(r.Backend), "") }
@@ -59,7 +64,7 @@ var allStates = []client.State{client.Accepted, client.Running, client.Succeeded
 // allRuns returns every run once, the newest first.
 func (s *Server) allRuns() ([]listedRun, gaps) {
 	h := stateOf[listings](s)
-	runs, g := fromBoth(s, &h.localRuns, &h.clusterRuns, s.readRuns)
+	runs, g := fromBoth(s, &h.localRuns, &h.clusterRuns, s.readIdentifiedRuns)
 	slices.SortStableFunc(runs, func(a, b listedRun) int { return b.Started.Compare(a.Started) })
 	return runs, g
 }
@@ -70,13 +75,13 @@ func (s *Server) readRuns(ctx context.Context, on client.Backend) (runs []listed
 	seen := make(map[[3]string]bool, len(rows))
 	for _, row := range rows { // a resumed run has several applications
 		if key := [3]string{row.Backend, row.User, row.RunID}; !seen[key] {
-			runs, seen[key] = append(runs, listedRun{row}), true
+			runs, seen[key] = append(runs, listedRun{Summary: row}), true
 		}
 	}
 	return runs, err
 }
 
-// allPositions returns the positions of each job. They are values of rows, so only an editor gets them.
+// allPositions returns the positions by the names of their jobs; see ownPositions. They are values of rows, so only an editor gets them.
 func (c *call) allPositions() (map[string][]client.Position, gaps) {
 	if !c.seesValues() {
 		return nil, gaps{}

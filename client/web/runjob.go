@@ -10,22 +10,20 @@ import (
 // jobOfRun returns the job file of a run, or nil if that is not certain. canRepeat says that starting the file does what
 // the run did, apart from later edits.
 func (s *Server) jobOfRun(spec *client.Spec) (file *listedFile, canRepeat bool) {
-	argument, _, hasParams := strings.Cut(spec.Arguments, " -p ")
+	run := *identityOf(spec)
+	isOwner := func(f listedFile) bool { return f.JobSummary != nil && f.identity.Has(run) }
 	var found listedFile
-	if name, isInside := strings.CutPrefix(strings.Trim(argument, "'"), s.jobs.Name()+"/"); isInside {
+	if name, isInside := strings.CutPrefix(run.File, s.jobs.Name()+"/"); isInside { // the list of files may be older than the run
 		found = s.listFile(name, listedFile{})
 	}
-	isSame := found.JobSummary != nil && found.Name == spec.Name
-	if !isSame {
-		named := slices.DeleteFunc(slices.Clone(s.jobFiles().items), func(f listedFile) bool { return f.Name != spec.Name })
-		if len(named) != 1 {
+	if !isOwner(found) {
+		owners := slices.DeleteFunc(slices.Clone(s.jobFiles().items), func(f listedFile) bool { return !isOwner(f) })
+		if len(owners) != 1 {
 			return nil, false
 		}
-		if found = s.listFile(named[0].File, named[0]); found.JobSummary == nil {
+		if found = s.listFile(owners[0].File, owners[0]); !isOwner(found) {
 			return nil, false
 		}
-		from, to := spec.Endpoints()
-		isSame = found.From == from && found.To == to // a job of another folder may have the same name
 	}
-	return &found, isSame && found.CanStart() && !hasParams && spec.Range == nil
+	return &found, found.CanStart() && !strings.Contains(spec.Arguments, " -p ") && spec.Range == nil
 }

@@ -71,7 +71,11 @@ func (c *call) list(section, template string, data any, scripts ...string) error
 func (c *call) runList() error {
 	runs, g := c.allRuns()
 	filter := runFilterOf(c.r.URL.Query())
-	runs, p := pageOf(c, filter.apply(runs), rowsOfList)
+	rest := filter
+	if f := c.listFile(filter.Job, listedFile{}); f.JobSummary != nil { // the page of a job gives its file, because a name may have several
+		runs, rest.Job = f.ownRuns(runs), ""
+	}
+	runs, p := pageOf(c, rest.apply(runs), rowsOfList)
 	return c.list("runs", "runlist", struct {
 		listPage
 		Filter runFilter

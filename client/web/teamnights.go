@@ -78,10 +78,11 @@ func (c *call) homeJobs(now time.Time) (jobs []*homeJob, days []time.Time, g gap
 	runs, g := c.allRuns()
 	g.LocalPending = g.LocalPending || !files.ready
 	g.Local = cmp.Or(c.problemOf(files.err), g.Local)
-	listed := map[string][]*listedRun{}
-	for i, r := range runs {
-		listed[r.Job] = append(listed[r.Job], &runs[i])
+	var known []listedFile
+	for _, j := range jobs {
+		known = append(known, j.file)
 	}
+	listed := runsByFile(known, runs)
 	zone := c.kit.Zone()
 	today, isWatched := dateOf(now.In(zone)), map[string]bool{}
 	for _, j := range jobs {
@@ -96,7 +97,7 @@ func (c *call) homeJobs(now time.Time) (jobs []*homeJob, days []time.Time, g gap
 		days = append(days, today.AddDate(0, 0, i+1-daysOfHome))
 	}
 	for _, j := range jobs {
-		c.addRuns(j, listed[j.Name], isWatched, now)
+		c.addRuns(j, listed[j.File], isWatched, now)
 	}
 	c.addFollowers(jobs, now)
 	for _, j := range jobs {
@@ -147,8 +148,8 @@ func (j *homeJob) in(t time.Time, zone *time.Location) time.Time {
 	return j.Schedule.In(t)
 }
 
-// addRuns gives a job its runs, the oldest first. listed has the runs with the name of the job.
-func (c *call) addRuns(j *homeJob, listed []*listedRun, isWatched map[string]bool, now time.Time) {
+// addRuns gives a job its runs, the oldest first. listed has those that the back ends know.
+func (c *call) addRuns(j *homeJob, listed []listedRun, isWatched map[string]bool, now time.Time) {
 	zone := c.kit.Zone()
 	j.runs = make([]homeRun, 0, len(j.Runs))
 	for _, r := range j.Runs {
@@ -163,7 +164,7 @@ func (c *call) addRuns(j *homeJob, listed []*listedRun, isWatched map[string]boo
 			run.At = j.in(now, zone)
 		}
 		if r.Tally == nil && r.State == scheduler.Succeeded { // weft 0.8.0 has stored none
-			if i := slices.IndexFunc(listed, func(l *listedRun) bool { return l.RunID == r.ID }); i >= 0 {
+			if i := slices.IndexFunc(listed, func(l listedRun) bool { return l.RunID == r.ID }); i >= 0 {
 				run.tally = listed[i].tally()
 			}
 		}

@@ -43,21 +43,23 @@ func (c *call) unusedJob() (job listedFile, text []byte, _ error) {
 		return job, nil, err
 	}
 	listed, _ := c.allRuns() // a cluster that is down must not keep a job from being deleted
-	for _, r := range listed {
+	for _, r := range job.ownRuns(listed) {
 		if client.Backend(r.Backend).IsCluster() && !r.State.Final() {
 			active = append(active, r.Summary)
 		}
 	}
-	isOfOtherFile := map[string]bool{} // a job in another folder may have the same name
-	for _, other := range c.team.dispatcher.Jobs() {
-		for _, r := range other.Runs {
-			isOfOtherFile[r.ID] = other.File != file
-		}
-	}
-	if slices.ContainsFunc(active, func(r client.Summary) bool { return r.Job == job.Name && !isOfOtherFile[r.RunID] }) {
+	if slices.ContainsFunc(active, func(r client.Summary) bool { return c.mayBeRunOf(job, r) }) {
 		return job, nil, c.explainRefusal(dispatch.ErrInUse)
 	}
 	return job, text, nil
+}
+
+// mayBeRunOf asks the folder of a run, because the lists of the pages may be older than that run.
+func (c *call) mayBeRunOf(job listedFile, r client.Summary) bool {
+	run := listedRun{Summary: r}
+	// Without its folder a run goes by its name.
+	_ = c.client.VisitSpecs(c.ctx, client.Backend(r.Backend), []string{r.RunID}, func(_ int, spec *client.Spec) { run.identity = identityOf(spec) })
+	return len(job.ownRuns([]listedRun{run})) > 0
 }
 
 // explainRefusal translates a refusal of the dispatcher.
@@ -105,7 +107,7 @@ func (c *call) renameJob() error {
 }
 
 // keepName writes the name of a job into its text, if that name comes from a file name that is going to change.
-// Positions, ledgers and runs know a job by its name.
+// Positions and ledgers know a job by its name, and must also find it on a machine that has only the file.
 func (c *call) keepName(file, to string, text []byte) error {
 	name := defaultName(file)
 	if writtenName(string(text)) != "" || defaultName(to) == name {
@@ -120,6 +122,25 @@ func (c *call) keepName(file, to string, text []byte) error {
 		return c.refusal(http.StatusBadRequest, "rename.noName", "rename.noNameHint", name)
 	}
 	return c.saveDraft(draft, file, draft.Read(named))
+}
+
+// withPresentNames returns an earlier text of a job with the names that renames have changed since: its own, which
+// keepName has written, and those of its parents.
+func (c *call) withPresentNames(file string, earlier, current []byte) (string, error) {
+	text := c.team.dispatcher.WithPresentParents(file, string(earlier))
+	if writtenName(text) != "" {
+		return text, nil
+	}
+	for _, old := range c.team.dispatcher.Job(file).EarlierFiles {
+		if name := defaultName(old); client.Literal(name) == writtenName(string(current)) {
+			named, err := withName(text, name)
+			if err != nil || writtenName(named) != client.Literal(name) {
+				return "", c.refusal(http.StatusBadRequest, "rename.noName", "rename.noNameHint", name)
+			}
+			return named, nil
+		}
+	}
+	return text, nil
 }
 
 func (c *call) deleteJob() error {

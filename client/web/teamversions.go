@@ -16,9 +16,23 @@ import (
 
 // saveDraft writes a job file. A team keeps its old text and its new one.
 func (c *call) saveDraft(d *client.Draft, file string, text *client.JobText) error {
-	if c.team == nil {
-		return d.Save(c.jobs, file, text)
-	}
+	return c.saveWithUploads(d, file, text, func() error {
+		isNew := d.File() != file
+		switch {
+		case c.team != nil && isNew:
+			return c.team.dispatcher.Create(filepath.Clean(file), func() error { return c.saveVersion(d, file, text) })
+		case c.team != nil:
+			return c.saveVersion(d, file, text)
+		}
+		err := d.Save(c.jobs, file, text)
+		if err == nil && isNew {
+			_ = c.client.MarkNewJob(filepath.Join(c.jobs.Name(), file)) // a state folder that cannot be written gets no runs either
+		}
+		return err
+	})
+}
+
+func (c *call) saveVersion(d *client.Draft, file string, text *client.JobText) error {
 	if err := c.record(audit.Save, file); err != nil {
 		return err
 	}
@@ -115,7 +129,11 @@ func (c *call) restoreVersion() error {
 	if err != nil {
 		return err
 	}
-	if err := c.saveDraft(draft, file, draft.Read(string(version.Text))); err != nil {
+	text, err := c.withPresentNames(file, version.Text, current)
+	if err != nil {
+		return err
+	}
+	if err := c.saveDraft(draft, file, draft.Read(text)); err != nil {
 		return err
 	}
 	return c.redirect("/job/versions?file=" + url.QueryEscape(file))

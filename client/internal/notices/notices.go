@@ -8,7 +8,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,7 +15,6 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/route"
-	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/backend/monitor"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
@@ -88,52 +86,6 @@ func NotifyFailure(ctx context.Context, env *operation.Env, file string, params 
 	op := env.Begin("")
 	defer op.End(new(error))
 	NotStarted(ctx, op, spec, env.PlaceOf(cmp.Or(on, operation.Local), spec.Setting), cause)
-}
-
-// TakeOver moves what the receivers know of a renamed job of a team to its present file. So they learn of its recovery.
-func TakeOver(ctx context.Context, env *operation.Env, j *jobload.Job, at operation.Place) {
-	spec := j.Spec
-	if j.File == "" || spec.TeamFile == "" || spec.Route != "" || len(env.Config.Site.Notices)+len(spec.Notices) == 0 {
-		return
-	}
-	path, _ := filepath.Abs(j.File) // that has worked for TeamFile
-	folder, file, _ := team.FolderOf(path)
-	stored, err := folder.StoredJob(file)
-	if err != nil || len(stored.EarlierFiles) == 0 { // the server reports a damaged state
-		return
-	}
-	op := env.Begin("")
-	defer op.End(new(error))
-	ctx, cancel := context.WithTimeout(ctx, noticeRootWait)
-	defer cancel()
-	err = op.WithRoot(ctx, at, func(root checkpoint.Root) error { return moveNotices(ctx, root, spec, stored.EarlierFiles) })
-	if err != nil {
-		op.Log.Debug("the earlier notices cannot be read", "err", err)
-	}
-}
-
-// moveNotices gives a job the notices of the latest of its earlier files that has some, unless it has its own.
-func moveNotices(ctx context.Context, root checkpoint.Root, spec *job.Spec, earlierFiles []string) error {
-	own, ownName, err := root.Notices(ctx, spec.Name, spec.TeamFile)
-	if err != nil || len(own.Receivers) > 0 {
-		return err
-	}
-	for _, file := range slices.Backward(earlierFiles) {
-		told, name, err := root.Notices(ctx, spec.Name, file)
-		if err != nil {
-			return err
-		}
-		if len(told.Receivers) == 0 {
-			continue
-		}
-		emptied := checkpoint.Notices{Route: told.Route}
-		told.Route = own.Route
-		if err := root.PutNotices(ctx, ownName, told); err != nil {
-			return err
-		}
-		return root.PutNotices(ctx, name, emptied)
-	}
-	return nil
 }
 
 // noticeRootWait limits the wait for the folder that remembers the notices of a job.

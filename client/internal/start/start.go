@@ -58,7 +58,6 @@ func Admit(ctx context.Context, env *operation.Env, j *jobload.Job, o Options) e
 			"it has ${previousStart}, which only the server of a team knows")), nil)
 	}
 	at := PlaceOf(env, j, o)
-	notices.TakeOver(ctx, env, j, at)
 	if err := refuseLoadedWindow(ctx, env, j, o); err != nil {
 		op := env.Begin("")
 		defer op.End(new(error))

@@ -55,7 +55,7 @@ func (r Root) entryPath(s jobStore, name string) string {
 func (r Root) StateOfJob(ctx context.Context, name string, specs []*job.Spec) (found []string, _ error) {
 	names := []string{name}
 	for _, spec := range specs {
-		names = append(names, spec.SeriesName(), job.WithRoute(name, spec.Route), job.WithRoute(name, spec.NoticeRoute()))
+		names = append(names, spec.SeriesName(), job.WithRoute(name, spec.Route), job.WithRoute(name, spec.NoticeKey()))
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {

@@ -35,6 +35,8 @@ type fileSchedules struct {
 	// err says why the search is incomplete.
 	err      error
 	nextWalk time.Time
+	// missing says since when the file of each known job is gone.
+	missing map[string]time.Time
 }
 
 type fileSchedule struct {
@@ -126,11 +128,13 @@ func (d *Dispatcher) takeFromFiles(stored map[string]*scheduler.Schedule, mustWa
 	if !mustWalk && time.Now().Before(d.inFiles.nextWalk) {
 		changes, faults := d.inFiles.resolve(stored, time.Now())
 		if len(changes) == 0 { // a change needs a new search, because its file may have been renamed
-			return stored, faults, nil
+			return stored, faults, d.followReturns()
 		}
 	}
 	d.inFiles.walk(d.o.Folder.Jobs, stored, time.Now())
+	d.markMissing(time.Now())
 	stored, err := d.followMoves(stored)
+	err = errors.Join(err, d.followReturns())
 	changes, faults := d.inFiles.resolve(stored, time.Now())
 	if len(changes) == 0 || err != nil {
 		return stored, faults, err

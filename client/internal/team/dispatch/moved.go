@@ -103,7 +103,7 @@ func (d *Dispatcher) followMove(from, to string) error {
 		return ErrInUse
 	}
 	r := renaming{From: from, To: to, By: scheduler.ByJobFile}
-	if err := team.Write(d.o.Folder.Path(renamingName), r); err != nil {
+	if err := d.begin(&r); err != nil {
 		return err
 	}
 	entry := audit.Entry{Event: audit.Command, User: scheduler.ByJobFile, Action: "rename", Subject: from + " to=" + to}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/client/internal/identity"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/jobfile/yamltext"
@@ -36,6 +37,8 @@ type renaming struct {
 	By   string `json:"by"`
 	// Children are the job files that name From in their schedules.
 	Children []string `json:"children,omitempty"`
+	// Identity is that of the job. weft 0.9.0 has stored none.
+	Identity identity.Record `json:"identity,omitzero"`
 }
 
 const renamingName = "renaming.json"
@@ -57,10 +60,18 @@ func (d *Dispatcher) Rename(root *os.Root, from, to, by string) error {
 		return err
 	}
 	r := renaming{From: from, To: to, By: by, Children: d.machine.Children(from)}
-	if err := team.Write(d.o.Folder.Path(renamingName), r); err != nil {
+	if err := d.begin(&r); err != nil {
 		return err
 	}
 	return errors.Join(moveFile(root, from, to), d.complete(root, r))
+}
+
+// begin stores a rename with the identity of its job.
+func (d *Dispatcher) begin(r *renaming) (err error) {
+	if r.Identity, err = identity.RecordOf(d.o.Folder, r.From); err != nil {
+		return err
+	}
+	return team.Write(d.o.Folder.Path(renamingName), r)
 }
 
 // CheckRename returns the refusal that Rename would return now.
@@ -140,6 +151,11 @@ func (d *Dispatcher) moveState(r renaming) error {
 	if d.machine.IsInUse(r.From) { // the state could not be stored after a restart, and a run has begun meanwhile
 		return ErrInUse
 	}
+	if r.Identity.ID != "" {
+		if err := identity.Move(d.o.Folder, r.Identity, r.From, r.To); err != nil {
+			return err
+		}
+	}
 	d.machine.Rename(r.From, r.To)
 	if err := d.store(); err != nil {
 		return err
@@ -173,6 +189,24 @@ func (d *Dispatcher) renameParentIn(root *os.Root, file string, r renaming) erro
 	})
 }
 
+// WithPresentParents returns an earlier text of a job file in which each renamed parent has its present name. An old name
+// that a new job has taken stays, unless the job now waits for the renamed one in its place.
+func (d *Dispatcher) WithPresentParents(file, text string) string {
+	var present []string
+	if s := d.Job(file).Schedule; s != nil {
+		present = s.After
+	}
+	for _, parent := range d.Jobs() {
+		for _, old := range parent.EarlierFiles {
+			_, err := os.Lstat(d.path(old))
+			if !parent.IsDeleted && !slices.Contains(present, old) && (err != nil || slices.Contains(present, parent.File)) {
+				text = withRenamedParent(text, old, parent.File)
+			}
+		}
+	}
+	return text
+}
+
 // withRenamedParent replaces a name in "after" of a job in JSON or YAML. All other bytes stay.
 func withRenamedParent(text, from, to string) string {
 	tree, place := []byte(text), func(start, end int) (int, int) { return start, end }
@@ -195,7 +229,7 @@ func withRenamedParent(text, from, to string) string {
 }
 
 // Delete removes a job file and its schedule, and cancels its waiting runs. Its versions and the state of its runs stay. So if the
-// file comes back, no day is loaded again. root is the job folder.
+// job comes back, no day is loaded again; see renew.go. root is the job folder.
 func (d *Dispatcher) Delete(root *os.Root, file string) error {
 	if err := d.ReadSchedules(); err != nil {
 		return err
@@ -219,6 +253,8 @@ func (d *Dispatcher) Delete(root *os.Root, file string) error {
 	if _, err := d.o.Folder.SetSchedule(file, nil); err != nil {
 		return err
 	}
+	d.machine.Add(file)
+	d.machine.SetDeleted(file, true)
 	d.machine.Cancel(now(), file) // a follower waits without a schedule
 	return errors.Join(d.machine.SetSchedule(now(), file, nil), d.store())
 }

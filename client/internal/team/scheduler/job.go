@@ -10,8 +10,10 @@ type Job struct {
 	File string `json:"file"`
 	// FirstFile is set if the job was renamed. No new job of that name may get its run ids.
 	FirstFile string `json:"first_file,omitempty"`
-	// EarlierFiles has all names that the job had before, the oldest first. Its notices may still be stored under one of them.
+	// EarlierFiles has all names that the job had before, the oldest first. Its earlier versions may have one of them.
 	EarlierFiles []string `json:"earlier_files,omitempty"`
+	// IsDeleted says that the file is gone. The next file of that name may be another job; see Machine.Renew.
+	IsDeleted bool `json:"deleted,omitempty"`
 	// RunName, if set, begins the ids of the planned runs, whatever the file and the schedule say. It must never change.
 	RunName string `json:"run_name,omitempty"`
 	// Schedule is nil if only people start the job.

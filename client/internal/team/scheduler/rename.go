@@ -82,6 +82,7 @@ func (m *Machine) Rename(from, to string) {
 	delete(m.unstored, from)
 	j.RunName, j.FirstFile = j.runName(), cmp.Or(j.FirstFile, from)
 	j.File, j.EarlierFiles = to, append(slices.Clip(j.EarlierFiles), from)
+	j.IsDeleted = false
 	m.jobs[to] = j
 	m.change(to)
 }

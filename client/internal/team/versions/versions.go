@@ -60,6 +60,15 @@ func (s *Store) Get(file string, number int) (Version, error) {
 	return team.Read[Version](s.path(file, number))
 }
 
+// Newest returns the last version of a file, also of a deleted one. Its Number is 0 if there is none.
+func (s *Store) Newest(file string) (Version, error) {
+	numbers, err := s.Numbers(file)
+	if len(numbers) == 0 {
+		return Version{}, err
+	}
+	return s.Get(file, numbers[0])
+}
+
 // AddFromDisk stores the text that a file has now, unless the newest version has it.
 func (s *Store) AddFromDisk(file string) error {
 	s.mu.Lock()

@@ -1,0 +1,142 @@
+package web
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/identity"
+	"github.com/weft-hadoop/weft/internal/run/job"
+)
+
+// This file gives each job its runs and its positions, by the rules of package identity.
+
+// withIdentity reads the identity of a job anew, because it may change while the file does not.
+func (s *Server) withIdentity(f listedFile) listedFile {
+	if f.JobSummary != nil {
+		origin := identity.OriginOf(s.client.StateDir(), filepath.Join(s.jobs.Name(), f.File))
+		f.identity = identity.Identity{Origin: origin, Name: f.Name, Route: f.Route}
+	}
+	return f
+}
+
+// runIdentities remembers the jobs of the listed runs, so that each run folder is read once.
+type runIdentities struct {
+	mu        sync.Mutex
+	byBackend map[client.Backend]map[startedRun]*identity.Identity
+}
+
+// startedRun tells a run from a removed one with its id.
+type startedRun struct {
+	id, user string
+	started  int64
+}
+
+// readIdentifiedRuns is readRuns for one back end, with the job of each run whose folder can be read.
+func (s *Server) readIdentifiedRuns(ctx context.Context, on client.Backend) ([]listedRun, error) {
+	runs, err := s.readRuns(ctx, on)
+	if err != nil {
+		return nil, err
+	}
+	state := stateOf[runIdentities](s)
+	state.mu.Lock()
+	known := state.byBackend[on]
+	state.mu.Unlock()
+	keyOf := func(r listedRun) startedRun { return startedRun{r.RunID, r.User, r.Started.UnixNano()} }
+	var ids []string
+	var places []int
+	for i, r := range runs {
+		if runs[i].identity = known[keyOf(r)]; runs[i].identity == nil {
+			ids, places = append(ids, r.RunID), append(places, i)
+		}
+	}
+	if len(ids) > 0 {
+		// Without its folder a run goes by its name, and the next read tries again.
+		_ = s.client.VisitSpecs(ctx, on, ids, func(i int, spec *client.Spec) { runs[places[i]].identity = identityOf(spec) })
+	}
+	known = make(map[startedRun]*identity.Identity, len(runs))
+	shared := map[identity.Identity]*identity.Identity{} // the runs of a job get one pointer, by which lists group them
+	for i, r := range runs {
+		if r.identity == nil {
+			continue
+		}
+		if shared[*r.identity] == nil {
+			shared[*r.identity] = r.identity
+		}
+		runs[i].identity, known[keyOf(r)] = shared[*r.identity], shared[*r.identity]
+	}
+	state.mu.Lock()
+	defer state.mu.Unlock()
+	if state.byBackend == nil {
+		state.byBackend = map[client.Backend]map[startedRun]*identity.Identity{}
+	}
+	state.byBackend[on] = known
+	return runs, nil
+}
+
+func identityOf(spec *client.Spec) *identity.Identity { return new(identity.Of((*job.Spec)(spec))) }
+
+// ownRuns returns the runs of the job, in their order.
+func (f listedFile) ownRuns(runs []listedRun) []listedRun {
+	return runsByFile([]listedFile{f}, runs)[f.File]
+}
+
+// runsByFile returns the runs of each job file, in their order.
+func runsByFile(files []listedFile, runs []listedRun) map[string][]listedRun {
+	byName, byKey := map[string][]listedFile{}, map[string][]listedFile{}
+	for _, f := range files {
+		byName[f.Name] = append(byName[f.Name], f)
+		for _, key := range []string{f.identity.Key(), f.identity.FirstFile} {
+			if key != "" {
+				byKey[key] = append(byKey[key], f)
+			}
+		}
+	}
+	owners := map[*identity.Identity][]listedFile{}
+	own := map[string][]listedRun{}
+	for _, r := range runs {
+		found, isKnown := owners[r.identity]
+		if r.identity == nil {
+			found = byName[r.Job]
+		} else if !isKnown {
+			found = slices.Concat(byName[r.identity.Name], byKey[r.identity.Key()], byKey[r.identity.File])
+			found = slices.DeleteFunc(found, func(f listedFile) bool { return !f.identity.Has(*r.identity) })
+			slices.SortFunc(found, func(a, b listedFile) int { return strings.Compare(a.File, b.File) })
+			found = slices.CompactFunc(found, func(a, b listedFile) bool { return a.File == b.File })
+			owners[r.identity] = found
+		}
+		for _, f := range found {
+			own[f.File] = append(own[f.File], r)
+		}
+	}
+	return own
+}
+
+// ownPositions returns a function that gives the positions of a job. all is the result of allPositions.
+func ownPositions(all map[string][]client.Position, runs []listedRun) func(listedFile) []client.Position {
+	jobs := map[string]*identity.Identity{}
+	for _, r := range runs {
+		jobs[r.RunID] = r.identity
+	}
+	return func(f listedFile) []client.Position {
+		return slices.DeleteFunc(slices.Clone(all[job.ID(f.Name)]), func(p client.Position) bool {
+			if moved := jobs[job.WithoutTableRuns(p.Run)]; moved != nil {
+				return !f.identity.Has(*moved) && !f.identity.SharesState(*moved)
+			}
+			return !mayName(f.To.Object, p.Target) // the run was cleaned, or a person has set the position
+		})
+	}
+}
+
+// mayName reports whether the table or folder in a job may be the target of a position.
+func mayName(object, target string) bool {
+	plain := func(name string) string {
+		return strings.Trim(job.WithoutDates(strings.ToLower(name)), "\"`[]")
+	}
+	last := plain(filepath.Base(object))
+	last = plain(last[strings.LastIndex(last, ".")+1:])
+	return strings.Contains(object, "{") || strings.Contains(plain(target), last)
+}
