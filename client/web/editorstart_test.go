@@ -89,6 +89,8 @@ func TestReviewOffersTheRemedyOfTheEngine(t *testing.T) {
 	u.startByPage("a.json", jobBetweenFiles(source, target, `, "mode": "sync"`, `{"match": "*"}`))
 	const masked = `{"match": "*", "transform": {"columns": {"pin": "mask(pin)"}, "rename": {"pin": "code"}}}`
 	u.writeJob("a.json", jobBetweenFiles(source, target, `, "mode": "sync"`, masked))
+	refused := u.awaitRedirect(u.post("/runs", u.formOf("a.json")))
+	u.get(refused.Link("")).want(200, "Run once with --prune", `name="permit" value="prune"`).lacks(`value="takeOver"`)
 	w := u.openWizard("?file=a.json")
 	u.awaitRedirect(w.postTo(remedyOf(t, w.postTo("/editor/check").want(200, "run once with --prune"))))
 	wantInFile(t, target, "SELECT group_concat(name) FROM pragma_table_info('a')", "id,code")

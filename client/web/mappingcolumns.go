@@ -242,6 +242,9 @@ func (m *mapping) listColumns(v *columnsView, transform *client.TransformEditor)
 		if row.Index = i; !hasWords(row.Name, words) && !hasWords(row.Target, words) {
 			continue
 		}
+		for i, r := range row.Remarks {
+			row.Remarks[i].Hint = m.spellHint(m.text, r.Hint, r.Advice)
+		}
 		if !v.OnlyMarked || len(row.Remarks) > 0 || transform.Column(row.Written) != (client.ColumnEdit{}) {
 			found = append(found, row)
 		}

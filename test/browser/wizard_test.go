@@ -56,7 +56,7 @@ func (p *Page) runFromReview() {
 
 func TestReviewPrunesTheClearValuesOfARenamedColumn(t *testing.T) {
 	u := newUser(t, nil)
-	u.databaseAtHome("in.db", "CREATE TABLE a (id INTEGER PRIMARY KEY, pin TEXT)", "INSERT INTO a VALUES (1, 'clear')")
+	u.databaseAtHome("in.db", "CREATE TABLE a (id INTEGER PRIMARY KEY, pin TEXT, mail TEXT)", "INSERT INTO a VALUES (1, 'clear', 'ann')")
 	page := u.openWizardOn("out.db")
 	page.runFromReview()
 	page.Go("/editor?step=columns&file=in-to-out.json")
@@ -67,7 +67,18 @@ func TestReviewPrunesTheClearValuesOfARenamedColumn(t *testing.T) {
 	page.Audit()
 	page.Click("#editor-checked [data-start]")
 	awaitRun(page, "")
-	u.wantValue(u.databaseAtHome("out.db"), "SELECT group_concat(name) FROM pragma_table_info('a')", "id,code")
+	target := u.databaseAtHome("out.db")
+	u.wantValue(target, "SELECT group_concat(name) FROM pragma_table_info('a')", "id,mail,code")
+
+	page.Go("/editor?step=columns&file=in-to-out.json")
+	page.Choose("#way-2", "drop")
+	page.Click("#go-review")
+	page.Click("#editor-run")
+	page.WaitText("#run-state", "Failed")
+	refused := page.Path()
+	page.Click("#prune")
+	awaitRun(page, refused)
+	u.wantValue(target, "SELECT group_concat(name) FROM pragma_table_info('a')", "id,code")
 }
 
 func TestTickedTablesAreTheOnlyTables(t *testing.T) {

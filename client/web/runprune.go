@@ -1,0 +1,16 @@
+package web
+
+import (
+	"slices"
+
+	"github.com/weft-hadoop/weft/client"
+)
+
+// Pruning returns the remedy of a failed run if that drops columns or tables, and if the page can carry it out.
+func (v *runView) Pruning() *client.RemedyOfRun {
+	r := client.RemedyOfRunIn(v.Failure.Advice)
+	if r == nil || !slices.Contains(r.Permissions, client.PermitPrune) || !v.canTake(stepTakeOver) {
+		return nil
+	}
+	return r
+}
