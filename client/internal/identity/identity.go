@@ -23,10 +23,11 @@ type Identity struct {
 	Name string
 	// Route is that of route.Between. It is empty for a job file that does not load.
 	Route string
+	// RelativeFile is all that weft 0.9.0 has stored of a file that a command has named without its whole path. It is the
+	// end of that path, from a slash on.
+	RelativeFile string
 
 	hasDefaultName bool
-	// relativeFile is all that weft 0.9.0 has stored of a file that a command has named without its whole path.
-	relativeFile string
 }
 
 // Of returns the identity of a loaded or a stored job.
@@ -41,7 +42,7 @@ func Of(spec *job.Spec) Identity {
 	case filepath.IsAbs(file):
 		i.File = filepath.Clean(file)
 	default:
-		i.relativeFile = filepath.Clean("/" + file)
+		i.RelativeFile = filepath.Clean("/" + file)
 	}
 	return i
 }
@@ -98,11 +99,11 @@ func (i Identity) isOfOtherTeam(run Identity) bool {
 
 // hasRunWithoutFile is Has for the run of a command, and for one with only a relative path.
 func (i Identity) hasRunWithoutFile(run Identity) bool {
-	if run.relativeFile == "" {
+	if run.RelativeFile == "" {
 		return i.SharesState(run)
 	}
-	hasFolder := filepath.Dir(run.relativeFile) != "/"
-	return strings.HasSuffix(i.FirstFile, run.relativeFile) && i.Name == run.Name && (hasFolder || i.SharesState(run))
+	hasFolder := filepath.Dir(run.RelativeFile) != "/"
+	return strings.HasSuffix(i.FirstFile, run.RelativeFile) && i.Name == run.Name && (hasFolder || i.SharesState(run))
 }
 
 func (i Identity) isOtherPathOf(file string) bool { return file != i.File && isSameFile(file, i.File) }

@@ -1,6 +1,7 @@
 package retirement
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -20,7 +21,7 @@ func (r *retirement) refuseSeveralFiles() error {
 	if r.o.Job != nil {
 		return nil
 	}
-	var files []string
+	var files, ends []string
 	isSeen := map[identity.Identity]bool{}
 	for _, run := range r.runs {
 		of := identity.Of(run.Spec)
@@ -31,6 +32,14 @@ func (r *retirement) refuseSeveralFiles() error {
 		saved := identity.Identity{Origin: identity.OriginOf(r.op.Env.StateDir, of.File), Name: of.Name}
 		if saved.File != "" && saved.Has(of) {
 			files = append(files, saved.File)
+		} else if of.RelativeFile != "" {
+			ends = append(ends, of.RelativeFile)
+		}
+	}
+	slices.SortFunc(ends, func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) })
+	for _, end := range ends {
+		if !slices.ContainsFunc(files, func(file string) bool { return strings.HasSuffix("/"+file, end) }) {
+			files = append(files, end[1:])
 		}
 	}
 	if files = slices.Compact(slices.Sorted(slices.Values(files))); len(files) < 2 {
