@@ -164,7 +164,8 @@ func Once(ctx context.Context, op *operation.Op, open *job.Spec) (*runhandle.Run
 	spec.Pool, spec.Key = nil, plugins.Secret{}
 	own := op.Env.BeginWith(op.Fork())
 	own.Run, own.Warnings = job.NewRunID(spec.Name, time.Now()), new(job.Warnings)
-	s := &starter{op: own, at: operation.Place{Backend: operation.Local}, isNew: true, Launch: backend.Launch{Run: own.Run, Spec: &spec, NoCheck: true}}
+	s := &starter{op: own, at: operation.Place{Backend: operation.Local}, isNew: true, isStep: true,
+		Launch: backend.Launch{Run: own.Run, Spec: &spec, NoCheck: true}}
 	run, err := s.start(ctx, func() error { return nil })
 	own.End(&err)
 	return run, err

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/restart"
 	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/fsys/hold"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
@@ -41,6 +42,10 @@ type starter struct {
 	table         string         // see client.Run.WithTable
 	// hasNewPasswords says that a resume has found a new password of a connection. Spec has it, and Changes does not yet.
 	hasNewPasswords bool
+	// isStep says that the run is a step of another command, which may work beside a follower.
+	isStep bool
+	// turns keep other starts of a follower waiting; see follower.go.
+	turns []*hold.Hold
 
 	// Set by decide.
 	active  backend.Execution
@@ -58,6 +63,7 @@ func (s *starter) start(ctx context.Context, setSpec func() error) (run *runhand
 			s.op.Log.Warn("connections were not closed", "err", closeErr)
 		}
 	}()
+	defer s.endTurns(ctx)
 	if s.root, err = s.backend.Root(ctx); err != nil {
 		return nil, err
 	}
@@ -90,6 +96,9 @@ func (s *starter) carryOut(ctx context.Context) (*runhandle.Run, error) {
 			return nil, err
 		}
 		return s.existing(ctx, what)
+	}
+	if err := s.refuseSecondRun(ctx); err != nil {
+		return nil, err
 	}
 	if err := s.giveUp(ctx, what); err != nil {
 		return nil, err

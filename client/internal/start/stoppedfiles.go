@@ -53,7 +53,7 @@ func (s *starter) repeatQuietly(ctx context.Context, id string) (err error) {
 	defer op.End(&err)
 	once := *s.Spec
 	once.Setting.Every = 0
-	retry := &starter{op: op, at: s.at}
+	retry := &starter{op: op, at: s.at, isStep: true}
 	retry.Run = id
 	retry.NoCheck = true
 	run, err := retry.start(ctx, func() error {

@@ -22,6 +22,7 @@ const (
 	noticeStore
 	missingObjectStore
 	keptPlanStore
+	followerStore
 )
 
 // jobStores has the folder of each store. A job has one entry there: a file with the extension, or else a folder.
@@ -34,6 +35,7 @@ var jobStores = [...]struct{ folder, extension string }{
 	noticeStore:        {"notices", ".json"},
 	missingObjectStore: {"lacks", ".json"},
 	keptPlanStore:      {"kept-plans", ".json"},
+	followerStore:      {"followers", ""},
 }
 
 // storeDir returns the folder in which a store has an entry for each job.
@@ -71,6 +73,9 @@ func (r Root) StateOfJob(ctx context.Context, name string, specs []*job.Spec) (f
 	}
 	return found, nil
 }
+
+// FollowerDir returns the folder that a client holds while it starts a job with the setting every.
+func (r Root) FollowerDir(name string) string { return r.entryPath(followerStore, name) }
 
 // LedgerDir returns the folder with the ledger of a target that cannot keep one itself. No command removes it, because it
 // prevents a doubled load.

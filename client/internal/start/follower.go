@@ -1,0 +1,237 @@
+package start
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"time"
+
+	"github.com/weft-hadoop/weft/client/internal/identity"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/backend/local"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/fsys/hold"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+)
+
+// A job with the setting every has one active run, its follower. A second run would undo what the first one writes.
+//
+// Only the back ends say which run is active, so a dead run blocks nothing. The starts of followers with one name take turns:
+// each holds a folder from its look at the back ends until its own run is active there.
+
+// otherPlaceTimeout limits how long a start waits for a back end that it does not use.
+const otherPlaceTimeout = 15 * time.Second
+
+// refuseSecondRun refuses a start while the job has a follower. The caller ends the turn after the launch.
+func (s *starter) refuseSecondRun(ctx context.Context) error {
+	switch {
+	case s.isStep, job.IsRoundID(s.Run):
+		return nil
+	case !s.Spec.Repeats() && (s.Spec.IsCommand() || !s.hasHadFollower(ctx)): // most starts need no look at other runs
+		return nil
+	case s.Spec.Repeats() && len(s.turns) == 0:
+		if err := s.takeTurns(ctx); err != nil {
+			return err
+		}
+	}
+	if err := s.refuseActiveFollower(ctx); err != nil {
+		return err
+	}
+	return s.refuseReplaced(ctx)
+}
+
+// stateRoot returns the state folder for a start on a cluster. It is false if that adds nothing to the folder of the run.
+func (s *starter) stateRoot(ctx context.Context) (checkpoint.Root, bool) {
+	if !s.at.Backend.IsCluster() {
+		return checkpoint.Root{}, false
+	}
+	root, err := local.New(s.op.Session, s.op.Env.StateDir).Root(ctx)
+	return root, err == nil && root.Dir != s.root.Dir
+}
+
+// hasHadFollower reports whether a follower with the name of the job was ever started from here.
+func (s *starter) hasHadFollower(ctx context.Context) bool {
+	has := func(root checkpoint.Root) bool {
+		exists, _ := fsys.Exists(ctx, root.FS, root.FollowerDir(s.Spec.Name)) // a later step reports a broken folder
+		return exists
+	}
+	state, hasState := s.stateRoot(ctx)
+	return has(s.root) || hasState && has(state)
+}
+
+// takeTurns also waits for the local starts of this machine if the run is for a cluster.
+func (s *starter) takeTurns(ctx context.Context) error {
+	if state, hasState := s.stateRoot(ctx); hasState {
+		if err := s.takeTurn(ctx, state); err != nil { // the home folder of a scheduler may be closed to its jobs
+			s.op.Log.Debug("the start does not wait for local ones", "err", err)
+		}
+	}
+	return s.takeTurn(ctx, s.root)
+}
+
+func (s *starter) takeTurn(ctx context.Context, root checkpoint.Root) error {
+	dir := root.FollowerDir(s.Spec.Name)
+	if !root.Run(s.Run).IsOnObjectStore() {
+		if err := fsys.MkdirAll(ctx, root.FS, path.Dir(dir), 0o700); err != nil {
+			return err
+		}
+	}
+	for hasSaid := false; ; hasSaid = true {
+		turn, err := hold.Take(ctx, root.FS, dir, hold.Owner{Run: s.Run})
+		if err == nil {
+			s.turns = append(s.turns, turn)
+		}
+		taken, isTaken := errors.AsType[*hold.TakenError](err) // Take has waited for a moment
+		if !isTaken {
+			return err
+		}
+		if err := s.refuseFollowerOf(ctx, s.backend, s.at); err != nil { // the other start may check its job for long
+			return err
+		}
+		if !hasSaid {
+			s.op.Step("run %s is being started; waiting for that", taken.Owner.Run)
+		}
+	}
+}
+
+// endTurns lets the next start go on.
+func (s *starter) endTurns(ctx context.Context) {
+	for _, turn := range s.turns {
+		if err := turn.Release(context.WithoutCancel(ctx)); err != nil {
+			s.op.Log.Info("the next start of the job may have to wait", "err", err)
+		}
+	}
+	s.turns = nil
+}
+
+// refuseActiveFollower asks this machine and the cluster. Only the back end of the start must answer.
+func (s *starter) refuseActiveFollower(ctx context.Context) error {
+	if err := s.refuseFollowerOf(ctx, s.backend, s.at); err != nil {
+		return err
+	}
+	other := operation.Place{Backend: operation.Local}
+	if !s.at.Backend.IsCluster() {
+		if other = s.op.Env.PlaceOf(s.op.Env.Cluster(), s.Spec.Setting); !s.op.Env.HasCluster() {
+			return nil
+		}
+	}
+	limited, cancel := context.WithTimeout(ctx, otherPlaceTimeout)
+	defer cancel()
+	err := s.op.WithBackend(other, func(b backend.Backend) error { return s.refuseFollowerOf(limited, b, other) })
+	if err == nil || job.ObstacleOf(err) == job.Overlap {
+		return err
+	}
+	s.op.Log.Info("weft could not ask whether the job is active elsewhere", "on", other.Backend, "err", err)
+	return nil
+}
+
+// refuseFollowerOf refuses the start if one back end has an active follower of the job.
+func (s *starter) refuseFollowerOf(ctx context.Context, b backend.Backend, at operation.Place) error {
+	var filter backend.Filter
+	if cluster, isCluster := b.(backend.ClusterBackend); isCluster {
+		filter.User = cluster.UserName(ctx)
+	}
+	rows, err := b.List(ctx, filter)
+	if err != nil || len(rows) == 0 {
+		return err
+	}
+	root, err := b.Root(ctx)
+	if err != nil {
+		return err
+	}
+	for _, row := range rows {
+		if row.State.Final() || row.RunID == "" || row.RunID == s.Run && at.Backend == s.at.Backend {
+			continue
+		}
+		folder := root.Run(row.RunID)
+		stored, err := folder.Spec(ctx)
+		if isForeign(err) {
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		if !s.isFollowerOfJob(stored) || s.repairs(stored) {
+			continue
+		}
+		if !at.Backend.IsCluster() { // on an object store a dead run seems alive for a minute
+			if _, err := b.Attach(ctx, &backend.Launch{Run: row.RunID, Folder: folder}); err == nil {
+				continue
+			}
+		}
+		return s.secondRunError(row.RunID, stored)
+	}
+	return nil
+}
+
+// isForeign reports whether a run has another staging folder, or a damaged one.
+func isForeign(err error) bool {
+	return err != nil && (backend.IgnoreMissing(err) == nil || errors.Is(err, checkpoint.ErrCorrupt))
+}
+
+// isFollowerOfJob reports whether a stored job repeats the job of this start. With other variables a file is another job.
+func (s *starter) isFollowerOfJob(stored *job.Spec) bool {
+	return stored.Repeats() && (identity.IsRunOf(stored, s.Spec) || identity.SharesState(stored, s.Spec)) && HasSameParams(stored, s.Spec)
+}
+
+// repairs reports whether the start is a single run that helps a follower on, as its hints ask. It must mask the same columns.
+func (s *starter) repairs(follower *job.Spec) bool {
+	setting := s.Spec.Setting
+	isRepair := s.resume != nil || s.Spec.Range != nil || setting.Decisions != (job.Decisions{}) || len(setting.Rebuild) > 0 || setting.Prune
+	return !s.Spec.Repeats() && isRepair && hasSameTransforms(follower, s.Spec)
+}
+
+func (s *starter) secondRunError(active string, stored *job.Spec) error {
+	problem := errcode.New(errcode.Running, "job "+s.Spec.Name, job.Overlap.Mark(fmt.Errorf("it runs continuously already, as run %s", active)))
+	hint := remedy.Hint("%s; to replace that run, end it with %s, and start the job again", remedy.NothingChanged, remedy.Command("kill", active))
+	if s.Spec.IsCommand() || !identity.IsRunOf(stored, s.Spec) {
+		hint = remedy.Hint("%s; to replace that run, end it with %s, and start the job again. Another job needs another %s",
+			remedy.NothingChanged, remedy.Command("kill", active), remedy.Name)
+	}
+	problem.Hint, problem.Advice = hint.Fields()
+	return problem
+}
+
+// refuseReplaced refuses to resume a follower after its job has run with a changed text. The old text would undo the change.
+func (s *starter) refuseReplaced(ctx context.Context) error {
+	if s.resume == nil || !s.Spec.Repeats() {
+		return nil
+	}
+	own, err := s.Folder.Spec(ctx)
+	if err != nil {
+		return err
+	}
+	changed, err := operation.RunsInRoot(ctx, s.root, s.at, func(stored *job.Spec) bool {
+		return s.isFollowerOfJob(stored) && !HasSameText(own, stored)
+	})
+	if err != nil {
+		return err
+	}
+	for _, other := range changed {
+		if lastRoundOf(ctx, s.root.Run(other.ID)).After(lastRoundOf(ctx, s.Folder)) {
+			problem := errcode.New(errcode.Running, "resume "+s.Run, job.NewerLoad.Mark(fmt.Errorf("run %s has replaced it with a changed job", other.ID)))
+			problem.Hint, problem.Advice = remedy.Hint("%s; %s continues that run. To go back to the old job, restore it, and start it again",
+				remedy.NothingChanged, remedy.Resume.Of(other.ID)).Fields()
+			return problem
+		}
+	}
+	return nil
+}
+
+// lastRoundOf returns when the newest round of a follower began; zero if none has.
+func lastRoundOf(ctx context.Context, folder checkpoint.Folder) time.Time {
+	rounds, err := folder.Rounds(ctx)
+	if err != nil || rounds.Number == 0 {
+		return time.Time{}
+	}
+	began, err := folder.OfRound(rounds.RunID).Began(ctx)
+	if err != nil && rounds.Last != nil { // it was stopped at the very start of a round
+		return rounds.Last.Ended
+	}
+	return began
+}
