@@ -17,6 +17,8 @@ type Question struct {
 	Cause string `json:"cause"`
 	// IsLocal is set by [Run.Accept] if only the runs with this state folder find the answer.
 	IsLocal bool `json:"only_in_state_folder,omitempty"`
+	// Answered is the name of the answer that a person has given since the run has asked. It is empty for an open question.
+	Answered string `json:"answered,omitempty"`
 	question.Question
 }
 

@@ -31,10 +31,11 @@ import (
 
 // Question is a refusal or a warning of one table that a person may answer; see client.Question.
 type Question struct {
-	Table   string
-	RunID   string
-	Cause   string
-	IsLocal bool
+	Table    string
+	RunID    string
+	Cause    string
+	IsLocal  bool
+	Answered string
 	question.Question
 }
 
@@ -76,9 +77,28 @@ func QuestionsOf(r *job.Result) []Question {
 	return questions
 }
 
+// withTables is r.WithTables. A follower asks the same in each round, so the id of a table in an earlier round selects that
+// table in the last one.
+func withTables(ctx context.Context, r *runhandle.Run, do func(openrun.Tables) error) error {
+	round, _, isTable := job.CutTableRun(r.Table)
+	if !isTable || !job.IsRoundID(round) || round == r.ID {
+		return r.WithTables(ctx, do)
+	}
+	return r.WithTable(job.MatchAll).WithTables(ctx, func(l openrun.Tables) (err error) {
+		pattern := r.Table
+		if i := slices.IndexFunc(l.List, func(t job.Table) bool { return job.TableRun(round, t.Name) == r.Table }); i >= 0 && job.IsRoundID(l.Whole.ID) {
+			pattern = job.TableRun(l.Whole.ID, l.List[i].Name)
+		}
+		if l, err = l.Only(pattern); err != nil {
+			return err
+		}
+		return do(l)
+	})
+}
+
 // Questions returns the questions of the selected tables.
 func Questions(ctx context.Context, r *runhandle.Run) (questions []Question, err error) {
-	err = r.WithTables(ctx, func(l openrun.Tables) (err error) {
+	err = withTables(ctx, r, func(l openrun.Tables) (err error) {
 		questions, err = questionsOfTables(ctx, l)
 		if q := questionOfStart(ctx, l.Whole); q != nil {
 			questions = append(questions, *q)
@@ -94,7 +114,14 @@ func questionsOfTables(ctx context.Context, l openrun.Tables) ([]Question, error
 		return []Question{}, backend.IgnoreMissing(err) // the run has not ended
 	}
 	selectsAll := l.IsPlain || l.Pattern == "" || l.Pattern == job.MatchAll
-	return slices.DeleteFunc(QuestionsOf(result), func(q Question) bool { return indexOfTable(l, q) < 0 && (q.Table != "" || !selectsAll) }), nil
+	questions := QuestionsOf(result)
+	if len(questions) > 0 {
+		answers := answersTo(ctx, l.Whole.Folder, result)
+		for i, q := range questions {
+			questions[i].Answered = answers.ByRun[q.RunID]
+		}
+	}
+	return slices.DeleteFunc(questions, func(q Question) bool { return indexOfTable(l, q) < 0 && (q.Table != "" || !selectsAll) }), nil
 }
 
 func indexOfTable(l openrun.Tables, q Question) int {
@@ -131,7 +158,7 @@ func runOf(l openrun.Tables, i int) *openrun.Run {
 // Answer gives an answer to the questions of the selected tables, and returns these questions.
 func Answer(ctx context.Context, r *runhandle.Run, o Options) (answered []Question, err error) {
 	by := cmp.Or(o.By, r.Env.UserName())
-	err = r.WithTables(ctx, func(l openrun.Tables) error {
+	err = withTables(ctx, r, func(l openrun.Tables) error {
 		questions, err := questionsOfTables(ctx, l)
 		if err != nil {
 			return err
@@ -140,7 +167,7 @@ func Answer(ctx context.Context, r *runhandle.Run, o Options) (answered []Questi
 			if err := o.check(r.ID, []Question{*q}, ""); err != nil {
 				return err
 			}
-			q.IsLocal = true
+			q.IsLocal, q.Answered = true, o.Answer
 			answered = []Question{*q}
 			return acceptStart(ctx, l, q.Choose(o.Answer), by)
 		}
@@ -159,7 +186,11 @@ func Answer(ctx context.Context, r *runhandle.Run, o Options) (answered []Questi
 				}
 				q.IsLocal = q.IsLocal || isLocal
 			}
+			q.Answered = q.Current(o.Answer)
 			answered = append(answered, q)
+		}
+		if err := noteAnswered(ctx, l.Whole.Folder, answered); err != nil {
+			l.Whole.Op.Log.Info("the answer holds, but the run still shows its question", "err", err)
 		}
 		return nil
 	})
