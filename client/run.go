@@ -116,7 +116,14 @@ func (r *Run) Tables(ctx context.Context) ([]TableStatus, error) {
 func (r *Run) Spec(ctx context.Context) (masked *Spec, err error) {
 	err = r.handle.WithFolder(ctx, func(whole *openrun.Run) error {
 		changes, err := whole.Folder.Changes(ctx)
+		if err != nil {
+			return err
+		}
 		masked = (*Spec)(changes.Over(whole.Spec).Masked())
+		own, err := whole.Folder.OfRound(r.ID).Spec(ctx) // whole may be a round, which runs once
+		if err == nil {
+			masked.Setting.Every = own.Setting.Every
+		}
 		return err
 	})
 	return masked, exported(err)

@@ -21,6 +21,8 @@ type call struct {
 	lang page.Language
 	// user has no role before the login. Without a team it is an editor without a name.
 	user accounts.User
+	// savesForStart says that the user starts the job right after its save, which therefore only ends its follower.
+	savesForStart bool
 }
 
 func (s *Server) newCall(w http.ResponseWriter, r *http.Request) *call {

@@ -281,6 +281,7 @@ func withEditor(handle func(*call, *editor) error) func(*call) error {
 func (c *call) editorChange(e *editor) (err error) {
 	switch name, isParam := strings.CutPrefix(e.changed, "param:"); {
 	case e.action == "save":
+		c.savesForStart = c.r.PostFormValue("forStart") != ""
 		err = e.save()
 	case isParam:
 		e.draft.SetParam(name, c.r.PostFormValue(e.changed))

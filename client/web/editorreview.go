@@ -80,6 +80,7 @@ func planViewOf(p *client.Plan) planView {
 
 // startDraft runs the text. It must be that of the file, so that the run can be repeated.
 func (c *call) startDraft(e *editor) error {
+	c.savesForStart = true
 	if err := e.nameCopy(); err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/backend"
 )
 
 const (
@@ -30,6 +31,8 @@ type jobGrid struct {
 // gridRun is a column of the grid. tables is nil if they could not be read. The only table of a plain job has no name.
 type gridRun struct {
 	listedRun
+	// State is the result of lookOf.
+	State  client.State
 	Rows   int64
 	Took   time.Duration
 	tables map[string]gridCell
@@ -52,15 +55,12 @@ type gridRow struct {
 // Last returns the cell of the newest run.
 func (r gridRow) Last() gridCell { return r.Cells[len(r.Cells)-1] }
 
-// changedRows leaves out the rows that a sync has found unchanged. It returns -1 if the written rows may be only staged.
-func changedRows(t client.TableResult) int64 {
-	switch c := t.Changes; {
-	case t.State != client.Succeeded:
-		return -1
-	case c != nil:
-		return c.Inserted + c.Updated + c.Deleted
+// LookOf returns the state that the grid shows for a run. It knows more than the list of a cluster.
+func (g jobGrid) LookOf(run listedRun) client.State {
+	if i := slices.IndexFunc(g.Runs, func(r gridRun) bool { return r.key() == run.key() }); i >= 0 {
+		return g.Runs[i].State
 	}
-	return t.RowsWritten
+	return run.Look()
 }
 
 // gridOf returns the grid of a job. runs has the newest first.
@@ -112,7 +112,7 @@ func gridTables(runs []gridRun) []string {
 
 // readGridRun reads a column. An unreadable run has only its state, and its own page says why.
 func (s *Server) readGridRun(ctx context.Context, listed listedRun) gridRun {
-	column := gridRun{listedRun: listed, Rows: -1, Took: time.Duration(listed.ElapsedSeconds) * time.Second}
+	column := gridRun{listedRun: listed, State: listed.Look(), Rows: -1, Took: time.Duration(listed.ElapsedSeconds) * time.Second}
 	run, err := s.client.Find(ctx, listed.RunID, client.FindOptions{Backend: client.Backend(listed.Backend)})
 	if err != nil {
 		return column
@@ -122,11 +122,10 @@ func (s *Server) readGridRun(ctx context.Context, listed listedRun) gridRun {
 		return column
 	}
 	tables := []client.TableResult{{State: listed.State, Counters: status.Counters}}
+	outcome := backend.OutcomeSoFar(status.Snapshot)
 	if r := status.Result; r != nil {
 		column.Took = time.Duration(r.DurationMillis) * time.Millisecond
-		if tables = r.Tables; len(tables) == 0 {
-			tables = []client.TableResult{{State: r.State, Reason: r.Reason, Hint: r.Hint, Advice: r.Advice, Counters: r.Counters, Changes: r.Changes, DurationMillis: r.DurationMillis}}
-		}
+		tables, outcome = backend.TablesOf(r), backend.OutcomeOf(r)
 	} else if status.Tables != nil {
 		stored, err := storedTables(ctx, run)
 		if err != nil {
@@ -138,12 +137,14 @@ func (s *Server) readGridRun(ctx context.Context, listed listedRun) gridRun {
 		}
 	}
 	column.tables = make(map[string]gridCell, len(tables))
+	column.State, column.Rows = lookOf(listed.State, outcome), outcome.Changed()
 	for _, t := range tables {
-		rows := changedRows(t)
-		if rows >= 0 {
-			column.Rows = max(column.Rows, 0) + rows
+		shown := runTable{TableResult: t}
+		cell := gridCell{shown.Look(), causeKind(t), shown.Changed(), t.RowsDirty, shown.Duration()}
+		if t.Table == "" { // a follower counts all its rounds
+			cell.State, cell.Rows = column.State, column.Rows
 		}
-		column.tables[t.Table] = gridCell{t.State, causeKind(t), rows, t.RowsDirty, runTable{TableResult: t}.Duration()}
+		column.tables[t.Table] = cell
 	}
 	return column
 }

@@ -65,7 +65,9 @@ var allStates = []client.State{client.Accepted, client.Running, client.Succeeded
 func (s *Server) allRuns() ([]listedRun, gaps) {
 	h := stateOf[listings](s)
 	runs, g := fromBoth(s, &h.localRuns, &h.clusterRuns, s.readIdentifiedRuns)
+	runs = stateOf[newRuns](s).addTo(runs)
 	slices.SortStableFunc(runs, func(a, b listedRun) int { return b.Started.Compare(a.Started) })
+	s.addOutcomes(runs)
 	return runs, g
 }
 

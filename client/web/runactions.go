@@ -32,10 +32,22 @@ func (c *call) resumeRun() error {
 	if err := c.needEditorUnlessEqual(o, client.ResumeOptions{}); err != nil {
 		return err
 	}
-	if _, err := c.resume(run.WithTable(c.r.PostFormValue("table")), o); err != nil {
+	var next *client.Run
+	if o == (client.ResumeOptions{}) && c.isFollower(run.Run) {
+		next, err = c.continueWithRepair(run.Run)
+	} else {
+		next, err = c.resume(run.WithTable(c.r.PostFormValue("table")), o)
+	}
+	if err != nil {
 		return err
 	}
-	return c.redirect(run.Link(""))
+	return c.redirect(runLink(next.ID, run.Backend, ""))
+}
+
+// isFollower is false for an unreadable run. Its resume says why.
+func (c *call) isFollower(run *client.Run) bool {
+	spec, err := run.Spec(c.ctx)
+	return err == nil && spec.Setting.Every > 0
 }
 
 // resumeOptionsOf returns the options of a step; false if it is unknown, or lacks its amount.

@@ -77,7 +77,9 @@ func (r shownRun) Cause(text string, reason plugins.Reason) string {
 type runView struct {
 	shownRun
 	Status *client.Status
-	// Failure is set if the run has ended without success.
+	// Outcome is zero for an active run.
+	Outcome backend.Outcome
+	// Failure is set if the run has ended without success, unless it is a follower that somebody has stopped.
 	Failure *runFailure
 	// Questions are empty unless the user may answer them.
 	Questions []client.Question
@@ -108,7 +110,19 @@ func (v *runView) Active() bool { return v.Status.Result == nil }
 // CountsChanges reports whether the page shows changed rows in place of written ones. The written rows of a sync include
 // those that are unchanged, and those that a failed table has only staged.
 func (v *runView) CountsChanges() bool {
-	return !v.Active() && (v.IsSync || v.Status.Result.Changes != nil)
+	return v.IsSync || !v.Active() && v.Status.Result.Changes != nil
+}
+
+// Look returns the state that the page shows.
+func (v *runView) Look() client.State { return lookOf(client.State(v.Status.State), v.Outcome) }
+
+// Progress returns that of an active run. A sync does not know yet which of its written rows change the target.
+func (v *runView) Progress() client.Progress {
+	progress := v.Status.Snapshot
+	if v.IsSync {
+		progress.RowsWritten = -1
+	}
+	return progress
 }
 
 // Duration returns how long the last execution of an ended run took.
@@ -222,7 +236,10 @@ func (c *call) readStatus(v *runView) (err error) {
 		v.IsSync = (*job.Spec)(spec).OnlySyncs()
 	}
 	r := v.Status.Result
-	if r != nil && r.State != client.Succeeded {
+	if r != nil {
+		v.Outcome = backend.OutcomeOf(whole.Result)
+	}
+	if r != nil && r.State != client.Succeeded && !v.Outcome.IsStopped {
 		v.Failure = v.failureOf(r)
 		if c.seesValues() {
 			v.Failure.Connections = c.refusedConnections(v)

@@ -1,6 +1,8 @@
 package web
 
 import (
+	"slices"
+
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/accept"
 )
@@ -32,7 +34,19 @@ func (c *call) acceptRun() error {
 	if err != nil {
 		return err
 	}
-	return c.pageOrFragment(run.ID, "run.accepted", map[string]any{"Questions": answered, "Answer": form("answer")})
+	v := &runView{shownRun: run}
+	if err := c.readStatus(v); err != nil {
+		return err
+	}
+	v.Questions = append(slices.DeleteFunc(v.Questions, func(q client.Question) bool { // only the answer knows where it was stored
+		return slices.ContainsFunc(answered, func(a client.Question) bool { return a.Table == q.Table && a.Kind == q.Kind })
+	}), answered...)
+	return c.pageOrFragment(run.ID, "run.questions", v)
+}
+
+// QuestionsThatAre returns the answered questions, or the open ones.
+func (v *runView) QuestionsThatAre(answered bool) []client.Question {
+	return slices.DeleteFunc(slices.Clone(v.Questions), func(q client.Question) bool { return (q.Answered != "") != answered })
 }
 
 // accept answers in the name of the team's user.

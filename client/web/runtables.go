@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
@@ -33,8 +34,13 @@ func (t runTable) Steps() []client.NextStep {
 	return slices.DeleteFunc(client.NextStepsOf(t.Remedies()), func(step client.NextStep) bool { return !isForOneTable(step) })
 }
 
-// Changed returns changedRows for this table.
-func (t runTable) Changed() int64 { return changedRows(t.TableResult) }
+// Changed returns backend.ChangedRows for this table.
+func (t runTable) Changed() int64 { return backend.ChangedRows(t.TableResult) }
+
+// Look returns the state that a page shows.
+func (t runTable) Look() client.State {
+	return lookOf(t.State, backend.Outcome{IsOldDay: backend.HasLeftOldDay(t.TableResult)})
+}
 
 // Kind returns runFailure.Kind for this table.
 func (t runTable) Kind() string { return causeKind(t.TableResult) }
@@ -129,6 +135,9 @@ func (c *call) readTables(v *runView) {
 	const rowsOfPage = 20
 	t.Rows, t.Pager = pageOf(c, rows, rowsOfPage)
 	t.Explained = c.explainTables(v, t.Rows)
+	for i, r := range t.Rows { // not each user gets the range that says it
+		t.Rows[i].IsOldDay = backend.HasLeftOldDay(r.TableResult)
+	}
 	t.Rows = forUser(c, t.Rows)
 	t.Page = strconv.Itoa((t.Pager.First-1)/rowsOfPage + 1)
 }

@@ -234,7 +234,7 @@ func (c *call) runAgain(j *homeJob) (jobAnswer, error) {
 	}
 	run, err := c.client.Find(c.ctx, j.Lead.key.id, client.FindOptions{Backend: j.Lead.key.on})
 	if err == nil {
-		_, err = c.resume(run, client.ResumeOptions{})
+		_, err = c.continueWithRepair(run)
 	}
 	return c.done("many.resumed"), err
 }

@@ -14,8 +14,9 @@ import (
 
 const daysOfHome = 14
 
-// looks are the states of jobs and days, the most urgent first. Only a follower is failing or behind.
-var looks = []string{"failed", "failing", "retrying", "killed", "behind", "late", "running", "waiting", "paused", "succeeded", "skipped", "idle"}
+// looks are the states of jobs and days, the most urgent first. Only a follower is failing, behind or stopped.
+var looks = []string{"failed", "failing", "retrying", "killed", "behind", "late", "unloaded", "running", "waiting", "paused", "stopped",
+	"succeeded", "skipped", "idle"}
 
 func compareLooks(a, b string) int { return slices.Index(looks, a) - slices.Index(looks, b) }
 
@@ -152,6 +153,10 @@ func (j *homeJob) in(t time.Time, zone *time.Location) time.Time {
 func (c *call) addRuns(j *homeJob, listed []listedRun, isWatched map[string]bool, now time.Time) {
 	zone := c.kit.Zone()
 	j.runs = make([]homeRun, 0, len(j.Runs))
+	byID := make(map[string]*listedRun, len(listed))
+	for i, l := range listed {
+		byID[l.RunID] = &listed[i]
+	}
 	for _, r := range j.Runs {
 		run := homeRun{Look: plannedRun{Run: r}.Look(), At: j.in(r.Planned, zone), Planned: r, tally: r.Tally, lasts: !r.State.IsFinal() || j.IsOwed(r)}
 		if r.HasBegun {
@@ -163,10 +168,9 @@ func (c *call) addRuns(j *homeJob, listed []listedRun, isWatched map[string]bool
 		if r.Kind == scheduler.Follower && !r.State.IsFinal() {
 			run.At = j.in(now, zone)
 		}
-		if r.Tally == nil && r.State == scheduler.Succeeded { // weft 0.8.0 has stored none
-			if i := slices.IndexFunc(listed, func(l listedRun) bool { return l.RunID == r.ID }); i >= 0 {
-				run.tally = listed[i].tally()
-			}
+		if l := byID[r.ID]; l != nil && l.IsCounted && l.State == client.Succeeded && r.State == scheduler.Succeeded {
+			run.tally = l.tally() // earlier releases have stored no count, or one with the unchanged rows
+			run.Look = strings.ToLower(string(l.Look()))
 		}
 		j.runs = append(j.runs, run)
 	}
@@ -175,9 +179,9 @@ func (c *call) addRuns(j *homeJob, listed []listedRun, isWatched map[string]bool
 		if isOwn || r.State == client.Failed && j.hasSucceededSince(r.Started, zone) {
 			continue
 		}
-		run := homeRun{Look: "running", At: j.in(r.Started, zone), key: runKey{id: r.RunID, on: client.Backend(r.Backend)}, tally: r.tally(), lasts: true}
+		run := homeRun{Look: "running", At: j.in(r.Started, zone), key: r.key(), tally: r.tally(), lasts: true}
 		if r.State.Final() {
-			run.Look, run.lasts, run.key.ended = strings.ToLower(string(r.State)), false, r.Started.Unix()+r.ElapsedSeconds
+			run.Look, run.lasts = strings.ToLower(string(r.Look())), false
 		}
 		j.runs = append(j.runs, run)
 	}
@@ -186,10 +190,10 @@ func (c *call) addRuns(j *homeJob, listed []listedRun, isWatched map[string]bool
 
 // tally returns nil if the list does not know the rows of the run.
 func (r *listedRun) tally() *scheduler.Tally {
-	if r.RowsWritten == 0 && client.Backend(r.Backend).IsCluster() {
+	if !r.IsCounted {
 		return nil
 	}
-	return &scheduler.Tally{Rows: r.RowsWritten, Dirty: r.RowsDirty}
+	return &scheduler.Tally{Rows: r.RowsChanged, Dirty: r.RowsDirty}
 }
 
 // hasSucceededSince reports whether a run of the same day that was planned before a time has succeeded after it.
@@ -242,7 +246,7 @@ func (j *homeJob) fill(firstDay time.Time) {
 			r.lasts = false
 		}
 		j.Lead = j.Lead.followedBy(r)
-		if r.Look == "succeeded" || lookGroups[r.Look] == "failed" { // the rows of an earlier night would mislead
+		if r.Look == "succeeded" || r.Look == "unloaded" || lookGroups[r.Look] == "failed" { // the rows of an earlier night would mislead
 			isCounted = r.Look == "succeeded" && r.tally != nil
 		}
 		if r.Look == "succeeded" && isCounted {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
 )
 
@@ -16,9 +17,12 @@ type runKey struct {
 	ended int64
 }
 
-// runReport is what only the status of a run tells the first page.
+// runReport is what only the status of a run tells the first page and the lists.
 type runReport struct {
 	key runKey
+	// outcome and dirty are zero for an active run.
+	outcome backend.Outcome
+	dirty   int64
 	// cause is nil unless the run has failed, or the last round of a follower.
 	cause *namedCause
 	// Follower is nil unless the run is active and repeats itself.
@@ -110,8 +114,11 @@ func (s *Server) readReport(ctx context.Context, key runKey) runReport {
 		return runReport{}
 	}
 	report := runReport{key: key}
+	if status.Result != nil {
+		report.outcome, report.dirty = backend.OutcomeOf(status.Result), status.Result.RowsDirty
+	}
 	hasFailed := status.Result != nil && status.Result.State == client.Failed
-	if !hasFailed && status.Rounds == nil {
+	if !hasFailed && (status.Result != nil || status.Rounds == nil) {
 		return report
 	}
 	spec, err := run.Spec(ctx)

@@ -22,7 +22,7 @@ func (c *call) start(file string, j *client.Job, o client.StartOptions) (*client
 	o.Detach = true
 	o.By = c.user.Name
 	if c.team == nil {
-		return c.client.Start(c.ctx, j, o)
+		return c.startListed(c.ctx, j, o)
 	}
 	if err := c.refuseIfRunsElsewhere(c.team.dispatcher.Job(filepath.Clean(file))); err != nil {
 		return nil, err
@@ -30,7 +30,7 @@ func (c *call) start(file string, j *client.Job, o client.StartOptions) (*client
 	if c.belongsToSchedule(file, j) {
 		return nil, c.refusal(http.StatusConflict, "planned.ownsDays", "planned.ownsDaysHint")
 	}
-	return c.launchWatched(file, job.ID(o.RunID), j.Spec(), func(ctx context.Context) (*client.Run, error) { return c.client.Start(ctx, j, o) })
+	return c.launchWatched(file, job.ID(o.RunID), j.Spec(), func(ctx context.Context) (*client.Run, error) { return c.startListed(ctx, j, o) })
 }
 
 // refuseIfRunsElsewhere refuses to start, continue or back-fill a job that another tool still runs.

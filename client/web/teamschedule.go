@@ -50,6 +50,10 @@ func (r plannedRun) Look() string {
 	switch {
 	case r.State == scheduler.Starting:
 		return string(scheduler.Running)
+	case r.State == scheduler.Succeeded && r.Tally != nil && r.Tally.IsOldDay:
+		return "unloaded"
+	case r.State == scheduler.Killed && r.Kind == scheduler.Follower && (r.IsStopped || r.Code == ""):
+		return "stopped"
 	case r.State != scheduler.Waiting:
 	case r.Failures+r.Deaths > 0:
 		return "retrying"

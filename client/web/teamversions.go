@@ -14,8 +14,13 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/team/versions"
 )
 
-// saveDraft writes a job file. A team keeps its old text and its new one.
+// saveDraft writes a job file, and replaces its follower.
 func (c *call) saveDraft(d *client.Draft, file string, text *client.JobText) error {
+	return c.saveAndReplace(d, file, text, func() error { return c.writeDraft(d, file, text) })
+}
+
+// writeDraft writes a job file. A team keeps its old text and its new one.
+func (c *call) writeDraft(d *client.Draft, file string, text *client.JobText) error {
 	return c.saveWithUploads(d, file, text, func() error {
 		isNew := d.File() != file
 		switch {

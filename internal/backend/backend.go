@@ -176,4 +176,6 @@ type Summary struct {
 	// RowsWritten and RowsDirty are 0 for a run that is listed from a cluster's report.
 	RowsWritten int64 `json:"rows_written,omitempty"`
 	RowsDirty   int64 `json:"rows_dirty,omitempty"`
+	// Outcome is zero for such a run too.
+	Outcome
 }

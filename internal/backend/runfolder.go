@@ -150,7 +150,7 @@ func StoredSummary(ctx context.Context, root checkpoint.Root, run string) Summar
 	if r, err := folder.Result(ctx); err == nil {
 		row.Job, row.State, row.ElapsedSeconds = r.Job, r.State, r.DurationMillis/1000
 		row.ApplicationID, row.TrackingURL = r.ApplicationID, r.TrackingURL
-		row.RowsWritten, row.RowsDirty = r.RowsWritten, r.RowsDirty
+		row.RowsWritten, row.RowsDirty, row.Outcome = r.RowsWritten, r.RowsDirty, OutcomeOf(r)
 	} else if spec, err := folder.Spec(ctx); err == nil {
 		row.Job = spec.Name
 	}

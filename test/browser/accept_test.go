@@ -22,8 +22,11 @@ func TestRefusedRunIsAnsweredOnItsPage(t *testing.T) {
 	page.Audit()
 
 	page.Click(`#questions button[value="take-over"]`)
-	page.WaitText("#accepted", "The answer is stored")
+	page.WaitText("#accepted", "The answer is stored", "Run the job again")
 	page.Audit()
+	page.Wait("!" + query("#questions"))
+	page.Go(page.Path())
+	page.Wait(query("#accepted") + " && !" + query("#questions"))
 
 	c.start(page, "local")
 	page.WaitText("#run-state", "Succeeded")

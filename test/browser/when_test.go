@@ -65,7 +65,7 @@ func TestTourOfAFollower(t *testing.T) {
 	page.WaitText("#total", "Rows updated\n4")
 
 	page.click("#kill")
-	page.WaitText("#run-state", "Killed")
+	page.WaitText("#run-state", "Stopped")
 	page.WaitText("#total", "Rows inserted\n3", "Rows updated\n4")
 	pictures.stop("follower-stopped")
 	if said := u.weft("status", run).Stdout; !strings.Contains(said, "3 inserted, 4 updated, 0 deleted since the last start") {

@@ -272,7 +272,7 @@ export function editText(edit) {
 async function post(button) {
   const isStart = button.hasAttribute("data-start");
   if (typing) send({});
-  const isReady = isStart ? (queued === 0 || (await queue)) && (await send({ action: "save" })) : queued === 0 || (await queue);
+  const isReady = isStart ? (queued === 0 || (await queue)) && (await send({ action: "save", forStart: "1" })) : queued === 0 || (await queue);
   const target = document.querySelector(isStart ? "#editor-started" : (button.dataset.target ?? ""));
   if (!isReady || !target) return;
   const body = fieldsOf(form);

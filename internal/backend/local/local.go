@@ -147,7 +147,7 @@ func (b *Backend) List(ctx context.Context, f backend.Filter) (rows []backend.Su
 		if active {
 			s := c.progress(ctx)
 			row.State, row.Percent, row.ElapsedSeconds = job.StateRunning, s.Percent, int64(s.ElapsedSeconds)
-			row.RowsWritten, row.RowsDirty = s.RowsWritten, s.RowsDirty
+			row.RowsWritten, row.RowsDirty, row.Outcome = s.RowsWritten, s.RowsDirty, backend.OutcomeSoFar(s)
 		}
 		row.Backend, row.User = backend.Local, user
 		rows = append(rows, row)

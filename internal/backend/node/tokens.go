@@ -9,8 +9,8 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/hadoop"
-	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
@@ -96,7 +96,7 @@ func (p *Process) stopBeforeTokensEnd(ctx context.Context, master backend.Coordi
 		return
 	}
 	const cause = "the tokens of the run reach their maximum lifetime at %s; with --principal and --keytab it gets new ones"
-	master.Kill(job.ReasonKilled, fmt.Sprintf(cause, end.UTC().Format(time.RFC3339)), 0)
+	master.Kill(plugins.ReasonAuth, fmt.Sprintf(cause, end.UTC().Format(time.RFC3339)), 0)
 }
 
 // Tokens returns the newest tokens and keys of a master.

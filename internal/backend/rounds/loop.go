@@ -90,8 +90,15 @@ func New(o Options) *Loop {
 	return l
 }
 
-// Kill implements backend.Coordinator. The round gets the grace of a signal.
-func (l *Loop) Kill(_ plugins.Reason, cause string, _ time.Duration) { l.kill(errors.New(cause)) }
+// Kill implements backend.Coordinator. The round gets the grace of a signal. With another reason than job.ReasonKilled,
+// nobody has asked for the end, and the result says that a person is needed.
+func (l *Loop) Kill(reason plugins.Reason, cause string, _ time.Duration) {
+	err := errors.New(cause)
+	if reason != job.ReasonKilled {
+		err = job.NeedsPerson.Mark(err)
+	}
+	l.kill(err)
+}
 
 // Snapshot returns the progress of the newest round, under the id of the repeated run.
 func (l *Loop) Snapshot() tracker.Snapshot {
@@ -222,7 +229,9 @@ func (l *Loop) repeat(ctx context.Context) (*job.Result, error) {
 		}
 	}
 	o.Following.AdvanceCounters(counting)
-	return backend.KilledEarly(o.Run, o.Spec.Name, context.Cause(l.alive).Error()), nil
+	killed := backend.KilledEarly(o.Run, o.Spec.Name, context.Cause(l.alive).Error())
+	killed.Facts.Obstacle = job.ObstacleOf(context.Cause(l.alive))
+	return killed, nil
 }
 
 // renewPasswords gives the next round the present passwords.

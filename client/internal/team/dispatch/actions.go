@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -217,6 +218,9 @@ func outcomeOf(r *client.Result) scheduler.Outcome {
 	case r.State == client.Succeeded:
 		return scheduler.Outcome{State: scheduler.Succeeded, HasBegun: true, Tally: tallyOf(r)}
 	}
+	if backend.OutcomeOf(r).IsStopped {
+		return scheduler.Outcome{State: scheduler.Killed, HasBegun: true}
+	}
 	o := failure(errcode.OfReason(r.Reason), r.Cause, r.Retry)
 	o.HasBegun, o.Details = true, detailsOf(r)
 	if r.Reason == job.ReasonKilled {
@@ -237,10 +241,11 @@ func detailsOf(r *client.Result) *scheduler.Details {
 
 // tallyOf returns nil if a run has not counted its rows.
 func tallyOf(r *client.Result) *scheduler.Tally {
-	if r.Uncounted != "" {
+	outcome := backend.OutcomeOf(r)
+	if !outcome.IsCounted {
 		return nil
 	}
-	return &scheduler.Tally{Rows: r.RowsWritten, Dirty: r.RowsDirty}
+	return &scheduler.Tally{Rows: outcome.RowsChanged, Dirty: r.RowsDirty, IsOldDay: outcome.IsOldDay}
 }
 
 func outcomeOfError(err error) scheduler.Outcome {

@@ -153,10 +153,12 @@ type Run struct {
 	looked time.Time             // when the caller has last answered
 }
 
-// Tally counts the written and the dirty rows of a run. The list of a cluster lacks both.
+// Tally counts the changed and the dirty rows of a run. The list of a cluster lacks both.
 type Tally struct {
 	Rows  int64 `json:"rows"`
 	Dirty int64 `json:"dirty,omitempty"`
+	// IsOldDay says that the run has left its day as it was, because a later one was loaded before.
+	IsOldDay bool `json:"old_day,omitempty"`
 }
 
 // Notice is a failure that the run cannot report by itself.

@@ -1,0 +1,158 @@
+package web
+
+import (
+	"bytes"
+	"context"
+	"maps"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/start"
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/run/job"
+)
+
+// A follower keeps the text with which it has begun, and the client refuses a second one. So a save ends the follower of
+// its job, and then starts the new text.
+
+// follower is an active run with the setting every, or one that the server of a team is going to resume.
+type follower struct {
+	*client.Run
+	params map[string]string
+	// hasAllParams is false if one of them is a secret.
+	hasAllParams bool
+}
+
+// replacements keeps two saves from starting their texts in the wrong order.
+type replacements struct{ sync.Mutex }
+
+// saveAndReplace calls save, which writes a text to a file of the job folder, and replaces the followers of that job.
+func (c *call) saveAndReplace(d *client.Draft, file string, text *client.JobText, save func() error) error {
+	if d.File() != file || d.IsSaved(text) {
+		return save()
+	}
+	turn := stateOf[replacements](c.Server)
+	turn.Lock()
+	defer turn.Unlock()
+	followers, err := c.followersOf(file)
+	if err != nil {
+		return err
+	}
+	startsItself := func(f follower) bool { return c.savesForStart && maps.Equal(f.params, d.Params(text)) }
+	for _, f := range followers {
+		if !f.hasAllParams {
+			return c.refusal(http.StatusConflict, "replace.refused", "replace.hiddenHint", f.ID)
+		}
+		if _, err := c.loadFor(f, file, []byte(text.String())); err != nil {
+			return c.refusal(http.StatusConflict, "replace.refused", "replace.refusedHint", f.ID)
+		}
+	}
+	before := d.Stored()
+	if err := save(); err != nil || bytes.Equal(before, d.Stored()) {
+		return err
+	}
+	c.ctx = context.WithoutCancel(c.ctx) // the old text must also end if the browser has gone
+	for _, f := range followers {
+		if _, err := c.kill(c.ctx, f.Run, "a saved change has replaced it"); err != nil && !c.hasEnded(f) {
+			return c.refusal(http.StatusConflict, "replace.notStopped", "replace.notStoppedHint", f.ID, c.problemOf(err).Message)
+		}
+	}
+	for _, f := range slices.DeleteFunc(followers, startsItself) {
+		j, err := c.loadFor(f, file, d.Stored())
+		if err == nil && (*job.Spec)(j.Spec()).Repeats() {
+			_, err = c.start(file, j, client.StartOptions{Backend: f.Backend})
+		}
+		if err != nil {
+			return c.refusal(http.StatusConflict, "replace.notStarted", "replace.notStartedHint", f.ID, c.problemOf(err).Message)
+		}
+	}
+	return nil
+}
+
+// hasEnded reports whether a follower has lost its process, so that a kill finds no result.
+func (c *call) hasEnded(f follower) bool {
+	v := &runView{shownRun: shownRun{Run: f.Run, rights: c.rights()}}
+	return c.readStatus(v) == nil && !v.Active()
+}
+
+// loadFor loads a text with the variables of a follower.
+func (c *call) loadFor(f follower, file string, text []byte) (*client.Job, error) {
+	return c.client.Load(filepath.Join(c.jobs.Name(), file), client.LoadOptions{Text: text, Params: f.params})
+}
+
+// followersOf asks the back ends, because the lists of the pages may be older than a run.
+func (c *call) followersOf(file string) (followers []follower, _ error) {
+	saved := c.listFile(file, listedFile{})
+	if saved.JobSummary == nil {
+		return nil, nil
+	}
+	keys, err := c.activeRunsOf(saved)
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range keys {
+		run, err := c.client.Find(c.ctx, key.id, client.FindOptions{Backend: key.on})
+		if err != nil {
+			return nil, err
+		}
+		spec, err := run.Spec(c.ctx)
+		if err != nil {
+			return nil, err
+		}
+		if own, _ := c.jobOfRun(spec); own != nil && own.File == saved.File && (*job.Spec)(spec).Repeats() {
+			params, hasAll := start.ParamsOf((*job.Spec)(spec))
+			followers = append(followers, follower{run, params, hasAll})
+		}
+	}
+	return followers, nil
+}
+
+// activeRunsOf returns the active runs with the name of a job, and the followers that wait for a retry.
+func (c *call) activeRunsOf(saved listedFile) (keys []runKey, _ error) {
+	rows, err := c.client.List(c.ctx, client.ListOptions{Backend: client.Local})
+	if err != nil {
+		return nil, err
+	}
+	add := func(key runKey) {
+		if !slices.Contains(keys, key) {
+			keys = append(keys, key)
+		}
+	}
+	for _, row := range append(rows, c.activeOnCluster(saved)...) {
+		if row.Job == saved.Name {
+			add(listedRun{Summary: row}.key())
+		}
+	}
+	if c.team != nil {
+		for _, r := range c.team.dispatcher.Job(filepath.Clean(saved.File)).Runs {
+			if r.Kind == scheduler.Follower && r.HasBegun && !r.State.IsFinal() && !r.IsStopped {
+				add(runKey{id: r.ID, on: c.team.dispatcher.BackendOf(r)})
+			}
+		}
+	}
+	return keys, nil
+}
+
+// activeOnCluster lets a cluster that is down delay only the save of a job that may repeat. Its last list stands in for it.
+func (c *call) activeOnCluster(saved listedFile) (rows []client.Summary) {
+	j, err := c.client.Load(filepath.Join(c.jobs.Name(), saved.File), c.loadOptionsFor(saved.File, nil))
+	if err == nil && !(*job.Spec)(j.Spec()).Repeats() || !c.client.HasCluster() {
+		return nil
+	}
+	const patience = 15 * time.Second
+	ctx, cancel := context.WithTimeout(c.ctx, patience)
+	defer cancel()
+	if rows, err = c.client.List(ctx, client.ListOptions{Backend: c.client.Cluster()}); err == nil {
+		return rows
+	}
+	for _, r := range stateOf[listings](c.Server).clusterRuns.items() {
+		if !r.State.Final() {
+			rows = append(rows, r.Summary)
+		}
+	}
+	return rows
+}
