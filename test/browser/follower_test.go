@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -47,6 +48,25 @@ func TestSavedMaskReplacesTheFollower(t *testing.T) { replaceFollower(t, nil, "l
 
 func TestSavedMaskReplacesTheFollowerOnYARN(t *testing.T) {
 	replaceFollower(t, shared.Hadoop(t), "yarn", "#editor-submit")
+}
+
+func TestOneOfRacingFollowersStartsOnYARN(t *testing.T) {
+	c := newSyncCase(t, shared.Hadoop(t), 20, `"every": "1s"`, "orders")
+	starts := map[string]*rig.Running{}
+	for _, home := range []string{"a", "b", "c"} { // with its own state folder, each is like another machine
+		run, call := rig.RunID(home), c.call()
+		call.Args = []string{"submit", "copy.json", "--detach", "--run-id", run}
+		call.Env = append(slices.Clone(c.env), "HOME="+t.TempDir())
+		starts[run] = c.rig.Start(t, call)
+		t.Cleanup(func() { c.weft("kill", run) })
+	}
+	var codes []int
+	for _, start := range starts {
+		codes = append(codes, start.Wait(t).Code)
+	}
+	if slices.Sort(codes); !slices.Equal(codes, []int{0, 11, 11}) {
+		t.Errorf("the exit codes are %v", codes)
+	}
 }
 
 func replaceFollower(t *testing.T, h *cluster.Hadoop, backend, saveAndRun string) {
