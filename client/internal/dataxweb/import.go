@@ -205,7 +205,7 @@ func (im *importer) check(t *translation, text string) error {
 	}
 	mayAppend := im.Client.Summarize(t.file, []byte(text)).MayAppend
 	if len(t.parents) > 0 && (t.hasWindow || mayAppend && !j.UsesClock()) {
-		t.advise("unlike in DataX-Web, it does not follow a start of its parent by hand, because it could load the same rows again")
+		t.advise("DataX-Web runs it after each start of its parent by hand. weft does not if that could load the same rows again")
 	}
 	if t.lacksEnd && mayAppend {
 		t.block("its condition has the start of its increment but not the end, so a late run appends rows that the next one reads again")

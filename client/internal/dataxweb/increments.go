@@ -3,6 +3,7 @@ package dataxweb
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/jobfile/javaoptions"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
@@ -65,11 +67,9 @@ func variablePattern(name string) string {
 	return `\$(?:\{` + name + `\}|` + name + `\b)`
 }
 
-func (t *translation) usesVariable(name string) bool { return hasVariable(t.root, name) }
-
-func hasVariable(part *jsontree.Node, name string) (isUsed bool) {
+func (t *translation) usesVariable(name string) (isUsed bool) {
 	use := regexp.MustCompile(variablePattern(name))
-	jsontree.Visit(part, jsontree.String, "", "", func(n *jsontree.Node, _, _ string) { isUsed = isUsed || use.MatchString(n.Text) })
+	jsontree.Visit(t.root, jsontree.String, "", "", func(n *jsontree.Node, _, _ string) { isUsed = isUsed || use.MatchString(n.Text) })
 	return isUsed
 }
 
@@ -148,16 +148,28 @@ func (im *importer) continueAfterLastSuccess(t *translation) {
 	t.setLoadedUntil(cmp.Or(last, known, im.Now).In(im.Zone))
 }
 
-// readsDate reports whether the reader uses a variable that stands for the planned time.
+// readsDate reports whether a variable that stands for the planned time selects the rows of the reader. A constant column
+// selects none.
 func (t *translation) readsDate() bool {
+	var selecting []string
+	for _, m := range sidesOf(t.root)[0].Get("parameter").Members {
+		if m.Key != "column" {
+			jsontree.Visit(m.Value, jsontree.String, "", "", func(n *jsontree.Node, _, _ string) { selecting = append(selecting, withoutSelectList(n.Text)) })
+		}
+	}
 	for name, value := range t.schedule.Params {
 		isDate := strings.Contains(value, "${today:") || strings.Contains(value, "${now:")
-		if isDate && hasVariable(t.root.At("job.content[0].reader"), name) {
+		if isDate && slices.ContainsFunc(selecting, regexp.MustCompile(variablePattern(name)).MatchString) {
 			return true
 		}
 	}
 	return false
 }
+
+var selectList = lazyregexp.New(`(?is)\bselect\b.*?\bfrom\b`)
+
+// withoutSelectList removes what each SELECT of a query delivers. Any other text stays as it is.
+func withoutSelectList(text string) string { return selectList().ReplaceAllString(text, " ") }
 
 // countMissedRuns returns the number of runs that Continue would start now. It also reports the times that stay without one.
 func (im *importer) countMissedRuns(t *translation) int {
