@@ -54,9 +54,9 @@ func IsRunOf(stored, spec *job.Spec) bool { return Of(spec).Has(Of(stored)) }
 func SharesState(stored, spec *job.Spec) bool { return Of(spec).SharesState(Of(stored)) }
 
 // SharesState reports whether two jobs have the same name, source and target. They then have one position and one
-// replication slot, also if one is a copy of the other.
+// replication slot, also if one is a copy of the other. An unknown route is no evidence of that.
 func (i Identity) SharesState(other Identity) bool {
-	return i.Name == other.Name && (i.Route == other.Route || i.Route == "")
+	return i.Name == other.Name && i.Route == other.Route && i.Route != ""
 }
 
 // Key is the same in all runs of a saved job. It is empty for a command.

@@ -111,3 +111,15 @@ func TestRunsWithoutAFileFindTheirJob(t *testing.T) {
 		s.want(run.Arguments, run, hr, false)
 	}
 }
+
+func TestJobWithoutARouteHasOnlyTheRunsOfItsFile(t *testing.T) {
+	s := newSite(t)
+	own, removed := s.load("a.json", "a"), s.load("b.json", "b")
+	s.must(os.Remove(s.path("b.json")))
+	unloaded := Identity{Origin: own.Origin, Name: own.Name}
+	for run, want := range map[*job.Spec]bool{own: true, removed: false, unsaved(job.CopyArgument+"shop dwh --save -)", "c"): false} {
+		if unloaded.Has(Of(run)) != want {
+			t.Errorf("want %t for the run of %s", want, run.Arguments)
+		}
+	}
+}
