@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
@@ -42,6 +44,9 @@ were cleaned or a password has changed, give the job file, or SOURCE and TARGET 
 			}
 			o := client.RetireOptions{Name: list[0], Backend: where.Backend, Staging: where.Staging, Remove: isConfirmed}
 			if info, err := os.Stat(list[0]); len(list) == 2 || err == nil && info.Mode().IsRegular() {
+				if len(list) == 1 {
+					e.addScheduledValues(cmd.Context(), list[0], &f.job)
+				}
 				jobs, err := e.loadSyncJobs(cmd, f, list)
 				if err != nil {
 					return err
@@ -60,6 +65,16 @@ were cleaned or a password has changed, give the job file, or SOURCE and TARGET 
 	cmd.Flags().BoolVar(&isConfirmed, "yes", false, "remove what is listed, without a question")
 	where.add(cmd)
 	return cmd
+}
+
+// addScheduledValues lets a job file load as its installed schedule loads it. A value of -p goes first.
+func (e *env) addScheduledValues(ctx context.Context, file string, f *jobFlags) {
+	o, _ := e.client.InstalledScheduleOptions(ctx, file) // Retire reports a schedule that cannot be read
+	given, _ := jobfile.ParseParams(f.params)            // the load reports a mistake
+	f.dialect, f.load.Params = string(o.Dialect), maps.Clone(o.Params)
+	for name := range given {
+		delete(f.load.Params, name)
+	}
 }
 
 func (e *env) retire(ctx context.Context, o client.RetireOptions) error {

@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/weft-hadoop/weft/client/internal/team"
 )
 
 // wantInTarget checks the rows of t in the target, and the names of all tables there.
@@ -92,4 +94,18 @@ func TestRetiredIncrementDoublesNoRow(t *testing.T) {
 	n.weft("retire", "shop", "--yes").want(t, 0, "stays: its position keeps")
 	n.mirror("copy", "/t", "--name=shop", "--incremental=id").want(t, 0, "no id is new after 2000")
 	n.wantInTarget("2000 rows in _weft_checkpoint _weft_created _weft_synced t")
+}
+
+func TestRetireTakesTheValuesOfTheSchedule(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	if err := (team.Folder{Jobs: n.dir}).Create(); err != nil {
+		t.Fatal(err)
+	}
+	file := n.dir + "/part.json"
+	n.mirror("copy", "/t", "--replace", "--where=id > ${d}", "--save="+file).want(t, 0)
+	weftAt(t, n.dir, nil, "schedule", file, "--for=server", "--zone=UTC", "--at=0 2 * * *", "-pd=7", "--install").want(t, 0)
+	n.weft("retire", file, "-pd=8").want(t, 0, "part.json in server", "to remove")
+	n.weft("retire", file, "--yes").want(t, 0, "part.json in server", "is retired")
+	n.weft("retire", file).want(t, 2, "variable d has no value")
 }
