@@ -111,11 +111,18 @@ type JobSummary struct {
 	// Mistakes counts the errors of the file. NeedsParams says that a variable has no value, which is no mistake.
 	Mistakes    int
 	NeedsParams bool
+
+	streams *[]jobload.Stream // a pointer keeps the type comparable; nil without a position
 }
 
 // Summarize describes a job file, also one with mistakes. It returns nil for a text that is not meant as a job.
 func (c *Client) Summarize(file string, text []byte) *JobSummary {
 	return convertPointer(jobload.Summarize(c.env, file, text), publicJobSummary)
+}
+
+// SummaryOf is Summarize for a loaded job, whose variables have values. Source and Target are empty.
+func (c *Client) SummaryOf(j *Job) *JobSummary {
+	return new(publicJobSummary(jobload.SummaryOf(c.env, j.internal())))
 }
 
 // UsesClock reports whether the job has taken ${today}, ${yesterday} or ${now} from the clock, or from LoadOptions.Now.
@@ -131,8 +138,12 @@ func (j *Job) Spec() *Spec { return (*Spec)(j.job.Spec.Masked()) }
 func (j *Job) HasTables() bool { return j.job.Spec.HasTables() }
 
 func publicJobSummary(v jobload.Summary) JobSummary {
-	return JobSummary{Name: v.Name, Source: v.Source, Target: v.Target, From: Endpoint(v.From), To: Endpoint(v.To),
+	s := JobSummary{Name: v.Name, Source: v.Source, Target: v.Target, From: Endpoint(v.From), To: Endpoint(v.To),
 		Route: v.Route, MayAppend: v.MayAppend, Mistakes: v.Mistakes, NeedsParams: v.NeedsParams}
+	if v.Streams != nil {
+		s.streams = &v.Streams
+	}
+	return s
 }
 
 func publicJob(loaded *jobload.Job) *Job {

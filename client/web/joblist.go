@@ -98,8 +98,9 @@ func (c *call) jobList() error {
 	runsOf, positionsOf := runsByFile(shown, runs), ownPositions(positions, runs)
 	var jobs []listedJob
 	for _, f := range shown {
+		f = c.withScheduledParams(f)
 		recent, own := runsOf[f.File], positionsOf(f)
-		jobs = append(jobs, listedJob{c.withScheduledParams(f), recent[:min(len(recent), recentRuns)], own[:min(len(own), somePositions)], len(own)})
+		jobs = append(jobs, listedJob{f, recent[:min(len(recent), recentRuns)], own[:min(len(own), somePositions)], len(own)})
 	}
 	return c.list("jobs", "joblist", struct {
 		listPage

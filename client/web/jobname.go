@@ -41,7 +41,11 @@ var (
 
 // withName returns the text of a draft with a name, and otherwise as it is. An unusual form of YAML stays unchanged.
 func withName(text, name string) (string, error) {
-	name = client.Literal(name)
+	return withWrittenName(text, client.Literal(name))
+}
+
+// withWrittenName is withName for a name as a file has it, perhaps with variables.
+func withWrittenName(text, name string) (string, error) {
 	t := client.NewJobText(text)
 	if !t.IsYAML() {
 		err := t.Set(client.JobPath{"name"}, name)

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
 	"slices"
@@ -101,6 +102,9 @@ func runsByFile(files []listedFile, runs []listedRun) map[string][]listedRun {
 		found, isKnown := owners[r.identity]
 		if r.identity == nil {
 			found = byName[r.Job]
+			if r.State.Final() { // an active run may not have written its folder yet
+				found = slices.DeleteFunc(slices.Clone(found), listedFile.hasAutomaticName)
+			}
 		} else if !isKnown {
 			found = slices.Concat(byName[r.identity.Name], byKey[r.identity.Key()], byKey[r.identity.File])
 			found = slices.DeleteFunc(found, func(f listedFile) bool { return !f.identity.Has(*r.identity) })
@@ -123,20 +127,17 @@ func ownPositions(all map[string][]client.Position, runs []listedRun) func(liste
 	}
 	return func(f listedFile) []client.Position {
 		return slices.DeleteFunc(slices.Clone(all[job.ID(f.Name)]), func(p client.Position) bool {
-			if moved := jobs[job.WithoutTableRuns(p.Run)]; moved != nil {
-				return !f.identity.Has(*moved) && !f.identity.SharesState(*moved)
+			moved := jobs[job.WithoutTableRuns(p.Run)]
+			if moved == nil { // the run was cleaned, or a person has set the position
+				return !f.MayContinue(p)
 			}
-			return !mayName(f.To.Object, p.Target) // the run was cleaned, or a person has set the position
+			isOfFile := (moved.Key() != "" || moved.RelativeFile != "") && f.identity.Has(*moved)
+			return !isOfFile && (moved.Route != f.Route || !f.MayContinue(p))
 		})
 	}
 }
 
-// mayName reports whether the table or folder in a job may be the target of a position.
-func mayName(object, target string) bool {
-	plain := func(name string) string {
-		return strings.Trim(job.WithoutDates(strings.ToLower(name)), "\"`[]")
-	}
-	last := plain(filepath.Base(object))
-	last = plain(last[strings.LastIndex(last, ".")+1:])
-	return strings.Contains(object, "{") || strings.Contains(plain(target), last)
+// hasAutomaticName reports whether a command has named the job after its target, as it names many others.
+func (f listedFile) hasAutomaticName() bool {
+	return strings.HasSuffix("-"+f.Name, "-to-"+cmp.Or(f.To.Plugin, f.Target))
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 )
 
@@ -25,6 +26,77 @@ func TestJobsOfOneNameShowTheirOwnRuns(t *testing.T) {
 		u.get("/runs?job=sales/daily.json").want(200, "of-sales").lacks("of-hr")
 		u.get("/runs/of-sales").want(200, "file=sales")
 	}
+}
+
+func TestJobWithAVariableShowsNoRunOfItsNamesakes(t *testing.T) {
+	t.Parallel()
+	u := newTestUI(t)
+	s := u.newShop()
+	const name = `"name": "from-to-sqlite",`
+	s.job("var.json", name, `"table": "orders", "where": "day = ${d}"`, `"table": "part"`)
+	u.runFile(s.job("gone.json", name, growingOrders, `"table": "other", "create": "missing"`), "foreign")
+	u.await("/job?file=gone.json", "/runs/foreign", `id="positions"`)
+	failOn(t, u.jobs.Remove("gone.json"))
+	u.get("/job?file=var.json").want(200, "No runs yet").lacks("foreign", `id="positions"`)
+}
+
+func TestJobsOfOneNameShowTheirOwnPositions(t *testing.T) {
+	t.Parallel()
+	u := newTestUI(t)
+	s := u.newShop()
+	const name, all = `"name": "from-to-sqlite",`, `"table": "all_days", "create": "missing"`
+	const low, high = growingOrders + `, "where": "id < 2"`, growingOrders + `, "where": "id >= 2"`
+	u.runFile(s.job("low.json", name, low, all), "of-low")
+	u.runFile(s.job("high.json", name, high, all), "of-high")
+	s.job("copy.json", name, high, all)
+	s.job("whole.json", name, `"table": "orders"`, all)
+	s.job("elsewhere.json", name, high, `"table": "all"`)
+	u.await("/job?file=high.json", "/runs/of-high", "?q=of-high")
+	positions, err := u.client.Positions(t.Context(), client.Local)
+	failOn(t, err)
+	runs, _ := u.allRuns()
+	for file, want := range map[string]string{"low.json": "1", "high.json": "3", "copy.json": "3", "whole.json": "", "elsewhere.json": ""} {
+		for _, runs := range [][]listedRun{runs, nil} { // before and after weft clean
+			got := ""
+			for _, p := range ownPositions(map[string][]client.Position{positions[0].Job: positions}, runs)(u.listFile(file, listedFile{})) {
+				got += p.Location
+			}
+			if got != want {
+				t.Errorf("with %d runs, %s has the positions %q, want %q", len(runs), file, got, want)
+			}
+		}
+	}
+}
+
+func TestRestoredVersionHasTheNameOfThePosition(t *testing.T) {
+	t.Parallel()
+	u := newTestTeam(t).editor
+	s := u.newShop()
+	save := func(name, table string) string {
+		file := s.job("a.json", `"name": "`+name+`",`, growingOrders, `"table": "`+table+`", "create": "missing"`)
+		u.get("/job/versions?file=a.json").want(200)
+		return file
+	}
+	restore := func(version, want string) {
+		t.Helper()
+		u.post("/job/versions/restore", u.formOf("a.json", "version", version)).want(303)
+		if text, err := u.jobs.ReadFile("a.json"); writtenName(string(text)) != want {
+			t.Fatalf("want the name %s in %s: %v", want, text, err)
+		}
+	}
+	save("never-run", "a")
+	file := save("h", "a")
+	u.runFile(file, "first")
+	restore("1", "h")
+	u.writeJob("a.json", "{ oops")
+	restore("1", "h")
+	u.runFile(save("h2", "b"), "second")
+	restore("2", "h")
+	s.exec(s.from, "INSERT INTO orders VALUES (9, 0, '')")
+	u.runFile(file, "third")
+	s.wantRows("a", 5)
+	u.runFile(s.job("a.json", `"name": "h3",`, growingOrders+`, "startLocation": "9"`, `"table": "a"`), "fourth")
+	restore("2", "h3")
 }
 
 func TestVersionFromBeforeARenameKeepsPositionAndParents(t *testing.T) {

@@ -124,25 +124,6 @@ func (c *call) keepName(file, to string, text []byte) error {
 	return c.saveDraft(draft, file, draft.Read(named))
 }
 
-// withPresentNames returns an earlier text of a job with the names that renames have changed since: its own, which
-// keepName has written, and those of its parents.
-func (c *call) withPresentNames(file string, earlier, current []byte) (string, error) {
-	text := c.team.dispatcher.WithPresentParents(file, string(earlier))
-	if writtenName(text) != "" {
-		return text, nil
-	}
-	for _, old := range c.team.dispatcher.Job(file).EarlierFiles {
-		if name := defaultName(old); client.Literal(name) == writtenName(string(current)) {
-			named, err := withName(text, name)
-			if err != nil || writtenName(named) != client.Literal(name) {
-				return "", c.refusal(http.StatusBadRequest, "rename.noName", "rename.noNameHint", name)
-			}
-			return named, nil
-		}
-	}
-	return text, nil
-}
-
 func (c *call) deleteJob() error {
 	job, _, err := c.unusedJob()
 	if err != nil {

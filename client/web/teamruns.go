@@ -134,7 +134,8 @@ func (s *Server) withScheduledParams(f listedFile) listedFile {
 	if err != nil { // the summary says what is missing
 		return f
 	}
-	f.JobSummary = &client.JobSummary{Name: j.Name, Source: f.Source, Target: f.Target, MayAppend: true}
-	f.From, f.To = j.Spec().Endpoints()
+	loaded := s.client.SummaryOf(j)
+	loaded.Source, loaded.Target, loaded.MayAppend = f.Source, f.Target, true
+	f.JobSummary = loaded
 	return f
 }

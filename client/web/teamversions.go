@@ -1,9 +1,11 @@
 package web
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 	"github.com/weft-hadoop/weft/client/internal/team/versions"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // saveDraft writes a job file, and replaces its follower.
@@ -142,4 +145,58 @@ func (c *call) restoreVersion() error {
 		return err
 	}
 	return c.redirect("/job/versions?file=" + url.QueryEscape(file))
+}
+
+// withPresentNames returns an earlier text of a job with the present names of the job and of its parents. Positions and
+// slots belong to a name, so the text keeps its own only if they are under that one.
+func (c *call) withPresentNames(file string, earlier, current []byte) (string, error) {
+	current, err := c.lastReadableText(file, current)
+	if err != nil {
+		return "", err
+	}
+	nameIn := func(text string) string { return cmp.Or(writtenName(text), client.Literal(defaultName(file))) }
+	text, name := c.team.dispatcher.WithPresentParents(file, string(earlier)), nameIn(string(current))
+	if current == nil || nameIn(text) == name || c.hasLoadedLast(file, earlier, current) {
+		return text, nil
+	}
+	named, err := withWrittenName(text, name)
+	if err != nil || writtenName(named) != name {
+		return "", c.refusal(http.StatusBadRequest, "rename.noName", "rename.noNameHint", name)
+	}
+	return named, nil
+}
+
+// lastReadableText returns the text of a job, or its newest readable version if the file is broken; nil if there is none.
+func (c *call) lastReadableText(file string, text []byte) ([]byte, error) {
+	numbers, err := c.team.versions.Numbers(file)
+	for ; err == nil && treeOf(text).Get("job") == nil; numbers = numbers[1:] {
+		if len(numbers) == 0 {
+			return nil, nil
+		}
+		var version versions.Version
+		version, err = c.team.versions.Get(file, numbers[0])
+		text = version.Text
+	}
+	return text, err
+}
+
+// hasLoadedLast reports whether the target of an earlier text was last loaded under its name, and not under the present one.
+func (c *call) hasLoadedLast(file string, earlier, current []byte) bool {
+	old := c.withIdentity(listedFile{JobSummary: c.client.Summarize(file, earlier), File: file})
+	present := c.client.Summarize(file, current)
+	if old.JobSummary == nil || present == nil {
+		return false
+	}
+	runs, err := c.readIdentifiedRuns(c.ctx, client.Local) // the lists of the pages may be older than the last run
+	there, clusterErr := c.readIdentifiedRuns(c.ctx, c.client.Cluster())
+	if err != nil || clusterErr != nil && c.problemOf(clusterErr).Code != errcode.NoHadoopConf {
+		return false
+	}
+	runs = slices.DeleteFunc(append(runs, there...), func(r listedRun) bool {
+		if r.identity == nil || r.Job != old.Name && r.Job != present.Name || r.State == client.Failed && r.RowsWritten == 0 {
+			return true
+		}
+		return r.identity.Route != old.Route && (old.Route != "" || !old.identity.Has(*r.identity))
+	})
+	return len(runs) > 0 && slices.MaxFunc(runs, func(a, b listedRun) int { return a.Started.Compare(b.Started) }).Job == old.Name
 }

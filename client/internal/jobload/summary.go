@@ -24,6 +24,14 @@ type Summary struct {
 	MayAppend      bool
 	Mistakes       int
 	NeedsParams    bool
+	Streams        []Stream
+}
+
+// SummaryOf describes a loaded job. It leaves out Source and Target, which only its text has.
+func SummaryOf(env *operation.Env, j *Job) Summary {
+	o := Summary{Name: j.Name, Route: route.Between(j.Spec), MayAppend: MayAppend(env, j.Spec), Streams: streamsOf(env, j.Spec)}
+	o.From, o.To = route.Endpoints(j.Spec)
+	return o
 }
 
 // Summarize describes a job file, also one with mistakes.
@@ -46,10 +54,9 @@ func Summarize(env *operation.Env, file string, text []byte) *Summary {
 	j, err := Load(env, file, Options{Text: append([]byte{}, text...)})
 	problem, failed := errors.AsType[*apierror.Error](err)
 	if !failed {
-		o.Name, o.MayAppend = j.Name, MayAppend(env, j.Spec)
-		o.From, o.To = route.Endpoints(j.Spec)
-		o.Route = route.Between(j.Spec)
-		return o
+		loaded := SummaryOf(env, j)
+		loaded.Source, loaded.Target = o.Source, o.Target
+		return &loaded
 	}
 	if !strings.Contains(string(text), marks[0]) || !strings.Contains(string(text), marks[1]) {
 		return nil
