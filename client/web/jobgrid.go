@@ -36,6 +36,8 @@ type gridRun struct {
 	Rows   int64
 	Took   time.Duration
 	tables map[string]gridCell
+	// object is what the run of a plain job has read. The job may name another file today.
+	object string
 }
 
 // gridCell is a table in a run. State is empty if the run lacks it.
@@ -85,7 +87,7 @@ func (c *call) gridOf(file listedFile, runs []listedRun) jobGrid {
 	var names []string
 	names, g.Pager = pageOf(c, gridTables(g.Runs), tablesOfGrid)
 	for _, name := range names {
-		row := gridRow{Table: name, Label: cmp.Or(name, file.From.Object, file.Name)}
+		row := gridRow{Table: name, Label: cmp.Or(name, g.Runs[len(g.Runs)-1].object, file.From.Object, file.Name)}
 		for _, run := range g.Runs {
 			row.Cells = append(row.Cells, run.tables[name])
 		}
@@ -135,6 +137,10 @@ func (s *Server) readGridRun(ctx context.Context, listed listedRun) gridRun {
 		for _, t := range withProgress(stored, status) {
 			tables = append(tables, t.TableResult)
 		}
+	}
+	if spec, err := run.Spec(ctx); err == nil { // else the row has the name in the job
+		from, _ := spec.Endpoints()
+		column.object = from.Object
 	}
 	column.tables = make(map[string]gridCell, len(tables))
 	column.State, column.Rows = lookOf(listed.State, outcome), outcome.Changed()

@@ -251,7 +251,7 @@ func TestOnlyAnEditorReplacesDays(t *testing.T) {
 	people := newTestTeam(t)
 	editor, operator, lake := people.editor, people.operator, t.TempDir()
 	editor.writeJob("days.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"reader": {"name": "csv", "parameter": {"path": [%q], "infer": true}},
-		"transform": {"where": "a <> ''"},
+		"transform": {"where": "a <> 'not on ${yesterday}'"},
 		"writer": {"name": "txtfile", "parameter": {"path": "%s/dt=${yesterday}", "fileFormat": "csv",
 		"writeMode": "truncate"}}}]}}`, editor.writeJob("in.csv", "a,b\nfirst,1\n"), lake))
 	wantDay := func(day, want string) {

@@ -167,13 +167,13 @@ func (c *call) cancelWaiting() error {
 	})
 }
 
-// runLatest is the button Run now of a job whose days belong to its schedule.
+// runLatest is the button Run now of a job whose days belong to its schedule. On the page of a failed run it repeats that run.
 func (c *call) runLatest() error {
 	return c.commandScheduler(func(m *scheduler.Machine, now time.Time, file string) error {
 		if err := c.refuseIfRunsElsewhere(m.Job(file)); err != nil {
 			return err
 		}
-		if !m.RunLatest(now, file, c.user.Name) {
+		if !m.RepeatOldRun(now, file, c.r.PostFormValue("repeat"), c.user.Name) && !m.RunLatest(now, file, c.user.Name) {
 			return c.refusal(http.StatusConflict, "planned.isLoaded", "planned.isLoadedHint")
 		}
 		return nil
@@ -214,9 +214,15 @@ func (c *call) addBackFill(file string, days scheduler.Days, skipsFilled bool) (
 	if _, isOfRange := errors.AsType[*dispatch.RangeError](err); isOfRange {
 		return 0, c.refusal(http.StatusBadRequest, "backfill.refused", "", c.inWords(err))
 	}
+	if undated, isUndated := errors.AsType[*dispatch.UndatedError](err); isUndated {
+		return 0, c.refusal(http.StatusBadRequest, "backfill.undated", "backfill.undatedHint", strings.Join(undated.Days, ", "))
+	}
 	filled, isFilled := errors.AsType[*dispatch.FilledError](err)
 	if !isFilled {
 		return added, err
+	}
+	if filled.IsOvertaken {
+		return 0, c.refusal(http.StatusConflict, "backfill.overtaken", "backfill.overtakenHint", strings.Join(filled.Days, ", "))
 	}
 	hint := "backfill.filledHint"
 	if filled.Others == 0 {

@@ -15,6 +15,8 @@ type FilledError struct {
 	Days []string
 	// Others counts the runs that could start.
 	Others int
+	// IsOvertaken says that some of the days would overwrite the rows of a later one.
+	IsOvertaken bool
 }
 
 // Error implements error.
@@ -27,33 +29,45 @@ type RangeError struct{ error }
 func (e *RangeError) Unwrap() error { return e.error }
 
 // BackFill adds the runs of some days, and returns their number. If it cannot load all of them, it adds none and returns
-// a FilledError. With skipsFilled it adds the others.
+// an UndatedError or a FilledError. With skipsFilled it adds the others in place of the latter.
 func (d *Dispatcher) BackFill(ctx context.Context, file string, days scheduler.Days, skipsFilled bool) (added int, _ error) {
 	d.mu.Lock()
 	s := d.machine.Job(file).Schedule
-	unchecked, possible, err := d.machine.TryBackFill(now(), file, days)
+	runs, possible, err := d.machine.TryBackFill(now(), file, days)
 	d.mu.Unlock()
 	if err != nil {
 		return 0, &RangeError{err}
 	}
 	_ = d.o.Client.ReloadConnections() // the old ones stay, and the page of connections shows the error
+	if err := d.refuseUndated(file, s, runs); err != nil {
+		return 0, err
+	}
 	days.HasRows = map[string]bool{}
 	var filled []time.Time
-	for _, r := range unchecked {
-		hasRows, err := d.hasRows(ctx, file, s, r)
+	hasOvertaken := false
+	for _, r := range runs {
+		isOvertaken, err := d.isOvertaken(ctx, file, s, r)
+		hasRows := isOvertaken
+		if err == nil && !isOvertaken {
+			if !r.NeedsEmpty || r.HasBegun {
+				continue
+			}
+			hasRows, err = d.hasRows(ctx, file, s, r.Run)
+		}
 		if err != nil {
 			return 0, err
 		}
-		if hasRows && d.hasSucceeded(ctx, r) { // the scheduler has forgotten that run, and its start finds it again
+		if hasRows && d.hasSucceeded(ctx, r.Run) { // the scheduler has forgotten that run, and its start finds it again
 			continue
 		}
 		days.HasRows[r.ID] = hasRows
 		if hasRows {
 			filled = append(filled, r.Planned)
+			hasOvertaken = hasOvertaken || isOvertaken
 		}
 	}
 	if others := possible - len(filled); len(filled) > 0 && (!skipsFilled || others == 0) {
-		return 0, &FilledError{Days: rangesOf(filled), Others: others}
+		return 0, &FilledError{Days: rangesOf(filled), Others: others, IsOvertaken: hasOvertaken}
 	}
 	err = d.Change(func(m *scheduler.Machine, now time.Time) (err error) {
 		if added, err = m.BackFill(now, file, days); err != nil {

@@ -1,12 +1,24 @@
 package scheduler
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // A back-fill must not add to the rows that somebody else has loaded. So the caller looks at the targets of all its days
 // before the first one starts. Later it could not tell those rows from the ones of the back-fill itself.
 
-// TryBackFill changes nothing. It returns what BackFill would return, and the runs that would need an empty target.
-func (m *Machine) TryBackFill(now time.Time, file string, days Days) (needEmpty []Run, added int, _ error) {
+// TriedRun is a run that a back-fill would add.
+type TriedRun struct {
+	Run
+	// IsUnplanned says that the schedule has not planned the run, and that its source has moved on to a later time.
+	IsUnplanned bool
+	// LaterSuccess is the last planned time after that of the run that has succeeded; zero if there is none.
+	LaterSuccess time.Time
+}
+
+// TryBackFill changes nothing. It returns what BackFill would return, and the runs that it would add.
+func (m *Machine) TryBackFill(now time.Time, file string, days Days) (runs []TriedRun, added int, _ error) {
 	j := m.Job(file)
 	added, err := New(m.config, []*Job{j}).BackFill(now, file, days)
 	if err != nil {
@@ -14,11 +26,35 @@ func (m *Machine) TryBackFill(now time.Time, file string, days Days) (needEmpty 
 	}
 	for _, r := range j.Runs {
 		old := m.jobs[file].find(r.ID)
-		if r.State == Waiting && r.NeedsEmpty && !r.HasBegun && (old == nil || old.State.IsFinal()) {
-			needEmpty = append(needEmpty, *r)
+		if r.Kind != BackFill || r.State != Waiting || old != nil && !old.State.IsFinal() {
+			continue
+		}
+		isOld := (old == nil || old.State == Skipped) && r.Planned.Before(j.Schedule.Last(now))
+		runs = append(runs, TriedRun{Run: *r, IsUnplanned: isOld && !m.isStagedFor(j, r), LaterSuccess: j.successAfter(r.Planned)})
+	}
+	return runs, added, nil
+}
+
+// isStagedFor reports whether a parent has put the rows of a run into its staging table, or is about to.
+func (m *Machine) isStagedFor(child *Job, r *Run) bool {
+	return slices.ContainsFunc(child.Schedule.After, func(file string) bool {
+		parent := m.jobs[file]
+		if !child.takesTurnsWith(parent) {
+			return false
+		}
+		load := parent.find(parent.runID(r.Planned))
+		return load != nil && (!load.State.IsFinal() || load == parent.lastLoad())
+	})
+}
+
+// successAfter returns TriedRun.LaterSuccess.
+func (j *Job) successAfter(planned time.Time) (last time.Time) {
+	for _, r := range j.Runs {
+		if r.Kind.IsPlanned() && r.State == Succeeded && r.Planned.After(planned) && r.Planned.After(last) {
+			last = r.Planned
 		}
 	}
-	return needEmpty, added, nil
+	return last
 }
 
 // trustTarget is called when a run has begun. From then on, the rows in a target that was empty may be those of this job.

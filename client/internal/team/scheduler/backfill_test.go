@@ -48,3 +48,16 @@ func TestLoadedDayOutlastsARepetitionThatChangesNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestOldDayOfAChildNeedsTheLoadOfItsStagingParent(t *testing.T) {
+	w := newWorld(t, "2026-03-05 00:00")
+	w.schedule("parent", "0 2 * * *", "UTC")
+	w.SetFacts("parent", Facts{IsStaging: true})
+	w.must(w.SetSchedule(w.now, "child", &Schedule{At: "0 2 * * *", Zone: "UTC", Since: w.now, After: []string{"parent"}}))
+	_, err := w.BackFill(w.now, "parent", Days{First: at("2026-03-02 00:00"), Last: at("2026-03-02 00:00")})
+	w.must(err)
+	runs, _, err := w.TryBackFill(w.now, "child", Days{First: at("2026-03-01 00:00"), Last: at("2026-03-02 00:00")})
+	if err != nil || len(runs) != 2 || !runs[0].IsUnplanned || runs[1].IsUnplanned {
+		t.Errorf("the runs are %+v: %v", runs, err)
+	}
+}

@@ -1,6 +1,9 @@
 package scheduler
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Repeat gives the failed and killed planned runs of a job a new try under their ids, and ends the pauses before its retries.
 // It leaves out the days before since. It returns the number of runs that it has made ready.
@@ -20,6 +23,25 @@ func (m *Machine) Repeat(now time.Time, file, by string, since time.Time) (ready
 		ready++
 	}
 	return ready
+}
+
+// RepeatOldRun gives a failed or killed planned run a new try, also in a pause. It returns false for any other run, and for
+// those that RunLatest repeats.
+func (m *Machine) RepeatOldRun(now time.Time, file, id, by string) bool {
+	j, r := m.findRun(id)
+	if r == nil || j.File != file || j.Schedule == nil || j.HasWindow || !r.Kind.IsPlanned() || id == j.runID(j.Schedule.Last(now)) {
+		return false
+	}
+	if j.IsOwed(r) {
+		i := slices.Index(j.Runs, r)
+		r = j.retryOf(r, by, now)
+		j.Runs[i] = r
+	}
+	if r.State == Waiting {
+		m.change(file)
+		r.Due, r.IsWanted = now, true
+	}
+	return !r.State.IsFinal()
 }
 
 // retryOf returns a new try of a run. It replaces no rows, even if an editor has asked the last try for that.
