@@ -162,6 +162,16 @@ func nameInJob(one *job.Spec, target sqlconn.Table) string {
 }
 
 func (c *dataOnlyComparison) compareColumns(ctx context.Context, one *job.Spec, target sqlconn.Table, want, have contents) error {
+	if want != nil && want[inventory.Columns] == nil { // a catalog may list none for a view or a virtual table
+		names, err := c.source(one).columns(ctx)
+		if err != nil {
+			return err
+		}
+		want = contents{}
+		for _, name := range names {
+			want[inventory.Columns] = append(want[inventory.Columns], inventory.Object{Kind: inventory.Columns, Name: name})
+		}
+	}
 	written, err := c.writtenColumns(ctx, one, want)
 	if err != nil {
 		return err

@@ -77,17 +77,21 @@ func hasWriteAheadLog(ctx context.Context, query sqldriver.QueryFunc) (bool, err
 	return mode == "wal", err
 }
 
-func queryColumns(_ context.Context, c *sql.Conn, query string) (list []plugins.Column, err error) {
-	err = c.Raw(func(c any) error {
-		found, err := c.(interface {
+func queryColumns(ctx context.Context, c *sql.Conn, query string) (list []plugins.Column, _ error) {
+	var found []driver.ColumnInfo
+	err := c.Raw(func(c any) (err error) {
+		found, err = c.(interface {
 			ColumnInfo(string) ([]driver.ColumnInfo, error)
 		}).ColumnInfo(query)
-		for _, f := range found {
-			list = append(list, columnOf(f.Name, f.DeclType, true))
-		}
 		return err
 	})
-	return list, err
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range found {
+		list = append(list, columnOf(f.Name, f.DeclType, true))
+	}
+	return list, refuseContentless(ctx, c, found)
 }
 
 // lengthFunction is sqlread.SQL.LengthFunction. octet_length does not read the value.

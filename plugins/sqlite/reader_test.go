@@ -104,3 +104,26 @@ func TestColumnNamedRowid(t *testing.T) {
 		t.Errorf("%d rows, want 21000", len(got))
 	}
 }
+
+func TestContentlessTableIsRefused(t *testing.T) {
+	f := newFile(t, "CREATE VIRTUAL TABLE bare USING fts5(body, content='')", "CREATE VIEW shown AS SELECT body AS text FROM bare",
+		`CREATE VIRTUAL TABLE quoted USING FTS5("a b" UNINDEXED, CONTENT = "", tokenize = 'porter ascii')`, "CREATE VIRTUAL TABLE short USING fts5(body,content=)",
+		"CREATE VIRTUAL TABLE mixed USING fts5(body, id UNINDEXED, content='', contentless_unindexed=1)",
+		"CREATE VIRTUAL TABLE plain USING fts5(content)", "CREATE TABLE notes (body)", "CREATE VIRTUAL TABLE outer_texts USING fts5(body, content='notes')")
+	for settings, isRefused := range map[string]bool{
+		`{"table": "BARE"}`: true, `{"table": "shown"}`: true, `{"table": "quoted"}`: true, `{"table": "short"}`: true, `{"table": "mixed"}`: true,
+		`{"table": "bare", "column": ["body"]}`: true, `{"customSql": "SELECT * FROM bare"}`: true,
+		`{"customSql": "SELECT rowid FROM bare('word')"}`: false, `{"customSql": "SELECT id FROM mixed"}`: false,
+		`{"table": "plain"}`: false, `{"table": "outer_texts"}`: false,
+	} {
+		r, err := Plugin().NewReader(f.config(settings), setup())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Close()
+		_, err = r.(plugins.Describer).Describe(context.Background())
+		if (err != nil) != isRefused || isRefused && !strings.Contains(err.Error(), "contentless") {
+			t.Errorf("%s: error %v, want a refusal: %t", settings, err, isRefused)
+		}
+	}
+}
