@@ -63,7 +63,7 @@ func (l *manyTables) refuseFirstDataOnly(ctx context.Context, list []job.Table) 
 		if _, isClosed := marks[targets[i]]; isSynced || isClosed { // a closed mirror has its own guard
 			continue
 		}
-		refusal, err := l.findLostRows(ctx, one)
+		refusal, err := l.findLostRows(ctx, one, targets)
 		if err != nil {
 			return err
 		}
@@ -79,16 +79,23 @@ func (l *manyTables) refuseFirstDataOnly(ctx context.Context, list []job.Table) 
 	return joinRefusals(refusals)
 }
 
-// findLostRows returns the refusal of a table whose first sync would delete rows, or nil. An error that lasts refuses only that table.
-func (l *manyTables) findLostRows(ctx context.Context, one *job.Spec) (*plugins.Error, error) {
-	o := l.catalog
-	loss, err := lostrows.Find(ctx, plan.Options{Spec: one, Run: o.Run, Registry: o.Registry, Log: o.Log}, false)
+// findLostRows returns the refusal of a table whose first sync would delete rows, or change those to which a table outside
+// of targets refers; otherwise nil. An error that lasts refuses only that table.
+func (l *manyTables) findLostRows(ctx context.Context, one *job.Spec, targets []sqlconn.Table) (*plugins.Error, error) {
+	o := plan.Options{Spec: one, Run: l.catalog.Run, Registry: l.catalog.Registry, Log: l.catalog.Log}
+	var referred []lostrows.Referred
+	loss, err := lostrows.Find(ctx, o, false)
+	if err == nil {
+		referred, err = lostrows.FindReferred(ctx, o, targets, false)
+	}
 	switch {
 	case err != nil && (ctx.Err() != nil || plugins.ClassOf(err) == plugins.Transient):
 		return nil, err
 	case err != nil:
 		refusal := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonOf(err), Err: fmt.Errorf("compare the keys of table %s: %w", one.TableName(), err)}
 		return refusal.WithAdvice(remedy.OfError(err)), nil
+	case referred != nil:
+		return referred[0].Refusal(), nil
 	case loss.Count > 0:
 		return loss.Refusal(), nil
 	}

@@ -18,26 +18,52 @@ import (
 
 // This file finds the rows that the application would lose, although the moved tables are equal afterwards.
 
-// checkLostRows shows the rows that the first sync would delete. A data-only move shows them also without --take-over, because
-// its hint for seeded rows offers that flag.
+// checkLostRows shows the rows that the first sync would delete, and those that it would change while a table that stays
+// refers to them. A data-only move shows them also without --take-over, because its hint for seeded rows offers that flag.
 func (c *cutover) checkLostRows(ctx context.Context) error {
-	isRefused := len(c.report.Problems) > 0
+	isRefused, moved := len(c.report.Problems) > 0, c.targets()
 	for _, t := range c.where(isUncopied) {
-		loss, err := lostrows.Find(ctx, plan.Options{Spec: t.spec, Run: runName, Registry: c.registry, Log: c.log}, c.spec.IsDataOnly())
+		o := plan.Options{Spec: t.spec, Run: runName, Registry: c.registry, Log: c.log}
+		var referred []lostrows.Referred
+		loss, err := lostrows.Find(ctx, o, c.spec.IsDataOnly())
+		if err == nil {
+			referred, err = lostrows.FindReferred(ctx, o, moved, c.spec.IsDataOnly())
+		}
 		if err != nil && (!isRefused || mayPass(ctx, err)) { // otherwise a problem has its cause, such as a missing column
 			return fmt.Errorf("compare the keys of table %s: %w", t.name, err)
 		}
-		if err != nil || loss.Count == 0 {
-			continue
+		if err == nil && loss.Count > 0 {
+			c.report.refuseOnce(c.findingOfLoss("lost", t, loss, loss.Refusal()))
 		}
-		refusal := loss.Refusal()
-		text := refusal.Err.Error() + ": " + strings.Join(loss.Rows, ", ")
-		if more := loss.Count - int64(len(loss.Rows)); more > 0 {
-			text += fmt.Sprintf(" and %d more, which weft diff lists", more)
+		for _, r := range referred {
+			c.refuseReferred(t, r)
 		}
-		c.report.refuseOnce(Finding{Kind: "lost", Text: text, Hint: c.spec.FrontEnd().Spell(remedy.OfError(refusal)).String(), Tables: []string{t.name}})
 	}
 	return nil
+}
+
+// refuseReferred lets the user accept changed rows, which may differ only in the time of their seeding. The foreign key
+// itself forbids deleted ones.
+func (c *cutover) refuseReferred(t table, r lostrows.Referred) {
+	f := c.findingOfLoss("referred", t, r.Loss, r.Refusal())
+	switch {
+	case r.Deletes:
+	case slices.Contains(c.AcceptedObjects, r.Child):
+		f.Hint = ""
+		c.report.noteOnce(f)
+		return
+	default:
+		f.Hint += ". If each of these keys means the same on both sides, add --accept " + r.Child
+	}
+	c.report.refuseOnce(f)
+}
+
+func (c *cutover) findingOfLoss(kind string, t table, loss lostrows.Loss, refusal *plugins.Error) Finding {
+	text := refusal.Err.Error() + ": " + strings.Join(loss.Rows, ", ")
+	if more := loss.Count - int64(len(loss.Rows)); more > 0 {
+		text += fmt.Sprintf(" and %d more, which weft diff lists", more)
+	}
+	return Finding{Kind: kind, Text: text, Hint: c.spec.FrontEnd().Spell(remedy.OfError(refusal)).String(), Tables: []string{t.name}}
 }
 
 // checkUnselected refuses the tables whose rows the application would miss, because the job neither selects nor excludes them.

@@ -99,6 +99,77 @@ func TestCutoverRefusesATableThatWouldStayEmpty(t *testing.T) {
 	m.target.Expect("SELECT notes.id, body FROM notes, texts", "1|the only copy")
 }
 
+func TestContentlessSearchTableIsNotMoved(t *testing.T) {
+	m := newApplicationMove(t)
+	m.source.Exec("CREATE TABLE notes (id integer PRIMARY KEY)", "CREATE VIRTUAL TABLE fts USING fts5(body, content='')", "INSERT INTO fts VALUES ('forgotten')",
+		"CREATE VIRTUAL TABLE f5 USING fts5(body)", "INSERT INTO f5 VALUES ('stored')")
+	m.target.Exec("CREATE TABLE notes (id integer PRIMARY KEY)", "CREATE TABLE fts (body text)", "CREATE TABLE f5 (body text, extra int)")
+	m.says(4, cutOver("--take-over"), "contentless", "Add --exclude fts, and let the application", "--table '*,f5'")
+	m.says(2, cutOver("--take-over", "--table=*,f5,fts"), "contentless", "give that name to --exclude instead")
+	m.Says(2, "contentless", "copy", m.source.URL(), m.target.URL(), "--table=fts")
+	m.says(4, cutOver("--dry-run", "--table=*,f5"), "which get their defaults: f5.extra\n")
+	m.says(0, cutOver("--take-over", "--table=*,f5", "--exclude=fts"), "DONE")
+	m.target.Expect("SELECT body, (SELECT count(*) FROM fts) FROM f5", "stored|0")
+}
+
+// newMoveWithLimits returns an application whose target has seeded plans, and limits that refer to the first two.
+func newMoveWithLimits(t *testing.T, target *dbrig.Database, sourcePlans string) applicationMove {
+	m := applicationMove{dbrig.NewUser(t, nil), dbrig.NewSQLite(t), target}
+	schema := []string{"CREATE TABLE plans (id integer PRIMARY KEY, name varchar(9))", "CREATE TABLE users (id integer PRIMARY KEY)"}
+	m.source.Exec(schema...).Exec("INSERT INTO plans VALUES "+sourcePlans, "INSERT INTO users VALUES (1)")
+	m.target.Exec(schema...).Exec("INSERT INTO plans VALUES (1, 'gold'), (2, 'free'), (3, 'trial')",
+		"CREATE TABLE plan_limits (id integer, n integer, FOREIGN KEY (id) REFERENCES plans (id))", "INSERT INTO plan_limits VALUES (1, 1000), (2, 5)")
+	return m
+}
+
+const limitsOfPlans = "SELECT name, n FROM plans JOIN plan_limits USING (id) ORDER BY n"
+
+func TestTakeOverRefusesToChangeReferredRows(t *testing.T) {
+	for _, target := range []*dbrig.Database{dbrig.NewPostgres(t), dbrig.NewMariaDB(t)} {
+		m := newMoveWithLimits(t, target, "(1, 'free'), (2, 'gold'), (3, 'test')")
+		const refusal = "table plan_limits stays as it is, but refers to 2 rows that taking over table plans would change"
+		m.says(4, cutOver("--take-over", "--dry-run"), refusal+`: (id="1"), (id="2")`+"\n", "--exclude plans", "--accept plan_limits")
+		m.says(4, cutOver("--take-over", "--allow-mass-delete", "--accept-missing"), refusal)
+		m.says(2, []string{"sync", "--take-over"}, refusal, "--exclude plans")
+		m.target.Expect("SELECT count(*) FROM users", "0")
+		m.says(0, cutOver("--take-over", "--exclude=plans"), "DONE")
+		m.target.Expect(limitsOfPlans, "free|5", "gold|1000")
+	}
+}
+
+func TestTakeOverRefusesToDeleteReferredRows(t *testing.T) {
+	m := newMoveWithLimits(t, dbrig.NewPostgres(t), "(1, 'gold')")
+	const refusal = `refers to 1 row that taking over table plans would change or delete: (id="2")`
+	m.says(4, cutOver("--take-over", "--allow-mass-delete", "--dry-run"), refusal)
+	m.says(4, cutOver("--take-over", "--allow-mass-delete", "--accept=plan_limits"), refusal, "delete the rows of plan_limits")
+	m.target.Expect("SELECT count(*) FROM users", "0")
+
+	m.target.Exec("DELETE FROM plan_limits WHERE id = 2")
+	m.says(0, cutOver("--take-over", "--allow-mass-delete", "--prepare"), "READY")
+	m.target.Expect(limitsOfPlans, "gold|1000")
+
+	m.source.Exec("UPDATE plans SET id = 7")
+	if output := m.says(1, []string{"sync", "--allow-mass-delete"}, "violates the foreign key"); strings.Contains(output, "--rebuild") {
+		t.Errorf("a data-only sync refuses that flag:\n%s", output)
+	}
+}
+
+func TestTakeOverChangesReferredRowsThatStillMeanTheSame(t *testing.T) {
+	m := newMoveWithLimits(t, dbrig.NewPostgres(t), "(1, 'Gold'), (2, 'free'), (3, 'test')")
+	m.says(0, cutOver("--take-over", "--accept=plan_limits"), "DONE")
+	m.target.Expect(limitsOfPlans, "free|5", "Gold|1000")
+}
+
+func TestTakeOverChangesRowsToWhichMovedRowsRefer(t *testing.T) {
+	for _, target := range []*dbrig.Database{dbrig.NewPostgres(t), dbrig.NewMariaDB(t)} {
+		m := newMoveWithLimits(t, target, "(1, 'free'), (2, 'gold'), (3, 'test')")
+		m.source.Exec("CREATE TABLE plan_limits (id integer, n integer)", "INSERT INTO plan_limits VALUES (2, 1000), (1, 5)")
+		m.says(4, cutOver("--take-over", "--exclude=plan_limits"), "table plan_limits stays as it is")
+		m.says(0, cutOver("--take-over", "--allow-mass-delete"), "DONE")
+		m.target.Expect(limitsOfPlans, "free|5", "gold|1000")
+	}
+}
+
 func TestCutoverSetsTheSequencesOfNamedColumns(t *testing.T) {
 	m := newApplicationMove(t)
 	schema := []string{"CREATE TABLE events (stream_id bigint PRIMARY KEY, body text)", "CREATE TABLE receipts (stream_id bigint, id bigint, old_id bigint)"}

@@ -1,6 +1,7 @@
 package lostrows
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,36 +49,55 @@ func (l Loss) Refusal() *plugins.Error {
 // Find compares the keys of a table that no sync has written. It finds nothing if the job keeps such rows, or if the user has
 // allowed their loss. A job that takes nothing over is asked only with isForecast.
 func Find(ctx context.Context, o plan.Options, isForecast bool) (loss Loss, _ error) {
-	var keys [][]string
-	var rows int64
-	err := targetdb.With(o.Spec, o.Registry, o.Run, o.Log, func(db *sqldb.Database) (err error) {
+	var c *comparison
+	err := targetdb.With(o.Spec, o.Registry, o.Run, o.Log, func(db *sqldb.Database) error {
 		loss.Table, loss.target = o.Spec.TableName(), db.Target.Name
 		if s := db.Config.Sync; s.AllowMassDelete || !s.Removes() || !s.TakeOver && !isForecast {
 			return nil
 		}
-		if rows, err = db.CountRows(ctx, "1 = 1", 1); rows == 0 || err != nil {
+		t, err := describeSeeded(ctx, db)
+		if t == nil || err != nil {
 			return err
 		}
-		t, err := db.DescribeTarget(ctx)
-		if err != nil {
-			return err
-		}
-		if keys = t.Keys; len(db.Config.KeyColumns()) > 0 {
-			keys = sqldb.KeyNamed(keys, db.Config.KeyColumns())
+		if c = (&comparison{keys: t.Keys}); len(db.Config.KeyColumns()) > 0 {
+			c.keys = sqldb.KeyNamed(t.Keys, db.Config.KeyColumns())
 		}
 		return nil
 	})
-	if plugins.ReasonOf(err) == plugins.ReasonNotFound {
-		return loss, nil
-	}
-	if rows > 0 && err == nil {
-		err = loss.compare(ctx, o, keys)
+	if c != nil && err == nil {
+		err = c.run(ctx, o, func(row rowdiff.Row, key string) {
+			if row.Kind == "extra" {
+				loss.add(key)
+			}
+		})
 	}
 	return loss, err
 }
 
-// compare sets Count and Rows. keys are those of the target.
-func (l *Loss) compare(ctx context.Context, o plan.Options, keys [][]string) (err error) {
+// describeSeeded returns the target; nil if it is missing or empty.
+func describeSeeded(ctx context.Context, db *sqldb.Database) (t *sqldb.Table, _ error) {
+	rows, err := db.CountRows(ctx, "1 = 1", 1)
+	if rows > 0 && err == nil {
+		t, err = db.DescribeTarget(ctx)
+	}
+	if plugins.ReasonOf(err) == plugins.ReasonNotFound {
+		return nil, nil
+	}
+	return t, err
+}
+
+// comparison compares a table with its source.
+type comparison struct {
+	// keys are those of the target. The first that the job writes pairs the rows.
+	keys [][]string
+	// condition, if not empty, selects the rows of the target.
+	condition string
+	// hasValues compares the columns outside of the key too.
+	hasValues bool
+}
+
+// run passes each row of the target that the source lacks or has in another version to visit, with the text of its key.
+func (c comparison) run(ctx context.Context, o plan.Options, visit func(row rowdiff.Row, key string)) (err error) {
 	reading := *o.Spec
 	reading.OnlyReads = true
 	reading.Setting.Channel, reading.Setting.Consistency = 1, plugins.ConsistencySplit
@@ -95,7 +115,7 @@ func (l *Loss) compare(ctx context.Context, o plan.Options, keys [][]string) (er
 	if err != nil {
 		return err
 	}
-	to, err := from.OfContents(contents)
+	to, err := from.OfContents(c.selected(contents))
 	if err != nil {
 		return err
 	}
@@ -103,17 +123,34 @@ func (l *Loss) compare(ctx context.Context, o plan.Options, keys [][]string) (er
 	if err != nil {
 		return err
 	}
-	c := rowdiff.Options{Sides: [2]rowdiff.Side{source, target}, Key: pairKey(source.Columns, target.Columns, contents.Names, keys), Mark: -1}
-	c.Report = func(row rowdiff.Row) error {
-		if row.Kind == "extra" {
-			l.add(describe(row, source.Columns, c.Key))
+	diff := rowdiff.Options{Sides: [2]rowdiff.Side{source, target}, Key: pairKey(source.Columns, target.Columns, contents.Names, c.keys), Mark: -1}
+	if c.hasValues {
+		diff.Values = slices.DeleteFunc(pairKey(source.Columns, target.Columns, contents.Names, nil), func(p rowdiff.Pair) bool { return slices.Contains(diff.Key, p) })
+	}
+	diff.Report = func(row rowdiff.Row) error {
+		if row.Kind == "extra" || row.Kind == "changed" {
+			visit(row, describe(row, source.Columns, diff.Key))
 		}
 		return nil
 	}
-	if c.Zone, err = time.LoadLocation(o.Spec.Setting.Zone); err == nil {
-		_, err = rowdiff.Compare(ctx, c)
+	if diff.Zone, err = time.LoadLocation(o.Spec.Setting.Zone); err == nil {
+		_, err = rowdiff.Compare(ctx, diff)
 	}
 	return err
+}
+
+// selected narrows the contents of an SQL table to the rows that meet the condition.
+func (c comparison) selected(contents plugins.Contents) plugins.Contents {
+	newReader := contents.NewReader
+	contents.NewReader = func(setup plugins.Setup) (plugins.Reader, error) {
+		reader, err := newReader(setup)
+		if err == nil && c.condition != "" {
+			read := &abilities.OfReader(reader).SQL.Shared().Job
+			read.Where = cmp.Or(read.Where, "1 = 1") + " AND " + c.condition
+		}
+		return reader, err
+	}
+	return contents
 }
 
 func (l *Loss) add(row string) {

@@ -141,7 +141,7 @@ func (j *Job) Quoted(t sqlconn.Table) string { return t.Quoted(j.System.Quotes) 
 
 // LostConstraintAdvice says what to do about a constraint that has refused rows. weft drops only those that it has made.
 func (j *Job) LostConstraintAdvice() plugins.Advice {
-	if j.System.Rebuilder == nil || !j.Setup.Migration.HasAllRows {
+	if j.System.Rebuilder == nil || !j.Setup.Migration.HasAllRows || j.Config.DataOnly {
 		return remedy.Hint("If the source no longer has this constraint, drop it in the target")
 	}
 	return remedy.Hint("If the source no longer has this constraint, drop it in the target, or %s", schemachange.RebuildHint(j.Setup.Migration))

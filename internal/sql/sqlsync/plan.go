@@ -27,8 +27,11 @@ func (sy *Syncer) PlanComparison(ctx context.Context, t *sqldb.Table, target []p
 	sy.migrator.Plan.Written = target
 	switch {
 	case len(sy.Config.KeyColumns()) > 0 && sqldb.KeyOf(sqldb.KeyNamed(t.Keys, sy.Config.KeyColumns()), target) == nil:
-		return []plugins.Finding{sqlddl.Failure(remedy.Hint("name a key that the table has. To give it this one, %s", schemachange.RebuildHint(sy.Setup.Migration)),
-			"(%s) is no unique key of table %s that the job writes", strings.Join(sy.Config.KeyColumns(), ", "), t)}, nil
+		hint := remedy.Hint("name a key that the table has")
+		if !sy.Config.DataOnly {
+			hint = remedy.Hint("%s. To give it this one, %s", hint, schemachange.RebuildHint(sy.Setup.Migration))
+		}
+		return []plugins.Finding{sqlddl.Failure(hint, "(%s) is no unique key of table %s that the job writes", strings.Join(sy.Config.KeyColumns(), ", "), t)}, nil
 	case key == nil && !sy.Config.Sync.Removes():
 		return []plugins.Finding{sqlddl.Failure(remedy.Hint("sync this table on its own, with %s or with %s",
 			remedy.Key.Named("updateKey"), remedy.Deletes.To("apply")),
