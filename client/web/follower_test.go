@@ -208,3 +208,29 @@ func TestOldDayThatStaysIsNotGreen(t *testing.T) {
 	u.post("/runs/"+id+"/accept", url.Values{"answer": {"replace"}}).want(200)
 	u.get("/runs/"+id).want(200, "The answer is stored", "again for that day").lacks("Your decision")
 }
+
+func TestChangeOnTheDiskReplacesTheFollower(t *testing.T) {
+	t.Parallel()
+	u := newTestTeam(t).editor
+	s := u.newShop()
+	text := s.follow()
+	s.awaitCount(clearMails, 2)
+	u.writeJob("copy.json", text)
+	u.post("/runs", u.formOf("copy.json")).want(422, "run follow of job follow writes table items")
+	u.writeJob("follow.json", withMaskedMail(text))
+	s.awaitCount(clearMails, 0)
+	u.awaitRuns("follow.json", scheduler.Killed, scheduler.Running)
+}
+
+func TestSaveReplacesAFollowerWithAnOlderName(t *testing.T) {
+	t.Parallel()
+	u := newTestUI(t)
+	s := u.newShop()
+	text := strings.Replace(s.follow(), `"weft": 1`, `"weft": 1, "name": "other"`, 1)
+	s.awaitCount(clearMails, 2)
+	u.writeJob("follow.json", text)
+	u.saveByAPI("follow.json", withMaskedMail(text)).want(200)
+	if active := u.activeRuns(); len(active) != 1 || active[0] == "follow" {
+		t.Fatalf("the active runs are %q", active)
+	}
+}

@@ -22,6 +22,7 @@ import (
 // follower is an active run with the setting every, or one that the server of a team is going to resume.
 type follower struct {
 	*client.Run
+	spec   *job.Spec
 	params map[string]string
 	// hasAllParams is false if one of them is a secret.
 	hasAllParams bool
@@ -55,6 +56,11 @@ func (c *call) saveAndReplace(d *client.Draft, file string, text *client.JobText
 	if err := save(); err != nil || bytes.Equal(before, d.Stored()) {
 		return err
 	}
+	return c.replace(followers, file, d.Stored(), startsItself)
+}
+
+// replace ends some followers of a file, and starts its text for those that the caller does not start itself.
+func (c *call) replace(followers []follower, file string, text []byte, startsItself func(follower) bool) error {
 	c.ctx = context.WithoutCancel(c.ctx) // the old text must also end if the browser has gone
 	for _, f := range followers {
 		if _, err := c.kill(c.ctx, f.Run, "a saved change has replaced it"); err != nil && !c.hasEnded(f) {
@@ -62,7 +68,7 @@ func (c *call) saveAndReplace(d *client.Draft, file string, text *client.JobText
 		}
 	}
 	for _, f := range slices.DeleteFunc(followers, startsItself) {
-		j, err := c.loadFor(f, file, d.Stored())
+		j, err := c.loadFor(f, file, text)
 		if err == nil && (*job.Spec)(j.Spec()).Repeats() {
 			_, err = c.start(file, j, client.StartOptions{Backend: f.Backend})
 		}
@@ -105,13 +111,13 @@ func (c *call) followersOf(file string) (followers []follower, _ error) {
 		}
 		if own, _ := c.jobOfRun(spec); own != nil && own.File == saved.File && (*job.Spec)(spec).Repeats() {
 			params, hasAll := start.ParamsOf((*job.Spec)(spec))
-			followers = append(followers, follower{run, params, hasAll})
+			followers = append(followers, follower{run, (*job.Spec)(spec), params, hasAll})
 		}
 	}
 	return followers, nil
 }
 
-// activeRunsOf returns the active runs with the name of a job, and the followers that wait for a retry.
+// activeRunsOf returns the active runs with the name or the identity of a job, and the followers that wait for a retry.
 func (c *call) activeRunsOf(saved listedFile) (keys []runKey, _ error) {
 	rows, err := c.client.List(c.ctx, client.ListOptions{Backend: client.Local})
 	if err != nil {
@@ -123,18 +129,29 @@ func (c *call) activeRunsOf(saved listedFile) (keys []runKey, _ error) {
 		}
 	}
 	for _, row := range append(rows, c.activeOnCluster(saved)...) {
-		if row.Job == saved.Name {
+		isOwn := row.Job == saved.Name
+		if !isOwn && row.RunID != "" { // the name may have changed on the disk. A run without a folder is of another user
+			_ = c.client.VisitSpecs(c.ctx, client.Backend(row.Backend), []string{row.RunID}, func(_ int, spec *client.Spec) {
+				isOwn = saved.identity.Has(*identityOf(spec))
+			})
+		}
+		if isOwn {
 			add(listedRun{Summary: row}.key())
 		}
 	}
 	if c.team != nil {
 		for _, r := range c.team.dispatcher.Job(filepath.Clean(saved.File)).Runs {
-			if r.Kind == scheduler.Follower && r.HasBegun && !r.State.IsFinal() && !r.IsStopped {
+			if isWatchedFollower(r) {
 				add(runKey{id: r.ID, on: c.team.dispatcher.BackendOf(r)})
 			}
 		}
 	}
 	return keys, nil
+}
+
+// isWatchedFollower reports whether the server of a team keeps a follower going.
+func isWatchedFollower(r *scheduler.Run) bool {
+	return r.Kind == scheduler.Follower && r.HasBegun && !r.State.IsFinal() && !r.IsStopped
 }
 
 // activeOnCluster lets a cluster that is down delay only the save of a job that may repeat. Its last list stands in for it.

@@ -149,5 +149,6 @@ func (s *Server) RunSchedules(ctx context.Context) {
 	var watching sync.WaitGroup
 	defer watching.Wait()
 	watching.Go(func() { t.dispatcher.WatchHealth(ctx, t.OnProblem) })
+	watching.Go(func() { s.followDiskTexts(ctx) })
 	t.dispatcher.Run(ctx, t.OnProblem)
 }
