@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"os"
@@ -139,5 +140,71 @@ func TestOneOfSeveralRacingFollowersStarts(t *testing.T) {
 		if run == nil {
 			c.wantRefusal(errs[i], &Run{ID: active[0].RunID})
 		}
+	}
+}
+
+// tablesCase syncs tables of one SQLite file into another, by job files with names of their own.
+type tablesCase struct{ *followerCase }
+
+func newTablesCase(t *testing.T) tablesCase {
+	c := tablesCase{newFollowerCase(t)}
+	db, err := sql.Open("sqlite", c.dir+"/from.db")
+	c.must(err)
+	_, err = db.Exec(`CREATE TABLE people (id INTEGER PRIMARY KEY, mail TEXT); CREATE TABLE notes (id INTEGER PRIMARY KEY);
+		INSERT INTO people VALUES (1, 'a@example.com'); INSERT INTO notes VALUES (1)`)
+	c.must(errors.Join(err, db.Close()))
+	return c
+}
+
+func (c tablesCase) startJob(j *Job, err error) (*Run, error) {
+	c.must(err)
+	run, err := c.Start(c.t.Context(), j, StartOptions{})
+	if err == nil {
+		c.t.Cleanup(func() { run.Kill(context.WithoutCancel(c.t.Context()), "") })
+	}
+	return run, err
+}
+
+func (c tablesCase) startFile(name, setting, rules string) (*Run, error) {
+	file := filepath.Join(c.dir, name+".json")
+	c.must(os.WriteFile(file, fmt.Appendf(nil, `{"weft": 1, "job": {"setting": {%s}, "content": [{"tables": [%s],
+		"reader": {"name": "sqlite", "parameter": {"url": "sqlite:%[3]s/from.db"}},
+		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:%[3]s/to.db", "table": "{table}", "mode": "sync", "create": "missing"}}}]}}`,
+		setting, rules, c.dir), 0o600))
+	return c.startJob(c.Load(file, LoadOptions{}))
+}
+
+const (
+	hourly       = `"every": "1h"`
+	maskedPeople = `{"match": "people", "transform": {"columns": {"mail": "mask(mail)"}}}`
+)
+
+func TestFollowerRefusesOtherJobsWithItsRows(t *testing.T) {
+	c := newTablesCase(t)
+	first, err := c.startFile("first", hourly, maskedPeople)
+	c.must(err)
+	for name, o := range map[string][2]string{"copy": {hourly, maskedPeople}, "clear": {hourly, `{"match": "*"}`}, "once": {"", `{"match": "people"}`}} {
+		_, err = c.startFile(name, o[0], o[1])
+		c.wantRefusal(err, first)
+		if problem, _ := errors.AsType[*Error](err); !strings.Contains(problem.Message, "table people") || strings.Contains(problem.Hint, "name") {
+			t.Errorf("%s: %s; %s", name, problem.Message, problem.Hint)
+		}
+	}
+	_, err = c.startFile("notes", hourly, `{"match": "notes"}`)
+	c.must(err)
+	_, err = c.startFile("masked-once", "", maskedPeople)
+	c.must(err)
+}
+
+func TestOneOfSeveralRacingCopiesFollows(t *testing.T) {
+	c := newTablesCase(t)
+	errs := make([]error, 4)
+	var starts sync.WaitGroup
+	for i := range errs {
+		starts.Go(func() { _, errs[i] = c.startFile(fmt.Sprint("copy", i), hourly, maskedPeople) })
+	}
+	starts.Wait()
+	if active, err := c.List(t.Context(), ListOptions{Backend: Local}); err != nil || len(active) != 1 {
+		t.Fatalf("the active runs are %v: %v %v", active, err, errs)
 	}
 }

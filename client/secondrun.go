@@ -2,13 +2,17 @@ package client
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/start"
 )
 
 // RunThatMayBeDoubled returns the id of the newest run whose rows a new run of a job could add again. It is empty if
-// the job keeps each row once, or if no run of it is known to have written any.
+// the job keeps each row once, or if no run is known to have written any. That may be the run of a job with another name.
 func (c *Client) RunThatMayBeDoubled(ctx context.Context, j *Job) (string, error) {
 	if !jobload.MayAppend(c.env, j.internal().Spec) {
 		return "", nil
@@ -17,21 +21,47 @@ func (c *Client) RunThatMayBeDoubled(ctx context.Context, j *Job) (string, error
 	if err != nil {
 		return "", err
 	}
+	others := map[Backend][]Summary{}
 	for _, r := range runs {
-		if r.Job == j.Name && c.mayHaveRowsOf(ctx, r, j.Spec()) {
+		if r.Job != j.Name {
+			others[Backend(r.Backend)] = append(others[Backend(r.Backend)], r)
+		} else if c.mayHaveRowsOf(ctx, r, j.Spec()) {
+			return r.RunID, nil
+		}
+	}
+	for _, on := range slices.Sorted(maps.Keys(others)) {
+		if id, err := c.runWithSameRows(ctx, j, on, others[on]); id != "" || err != nil {
+			return id, err
+		}
+	}
+	return "", nil
+}
+
+// runWithSameRows returns the first of some runs that has written rows of the job's source to its target.
+func (c *Client) runWithSameRows(ctx context.Context, j *Job, on Backend, runs []Summary) (string, error) {
+	ids := make([]string, len(runs))
+	for i, r := range runs {
+		ids[i] = r.RunID
+	}
+	hasSameRows, err := start.RunsWithSameRows(ctx, c.env, j.internal(), operation.Backend(on), ids)
+	if err != nil {
+		return "", err
+	}
+	for i, r := range runs {
+		if hasSameRows[i] && c.mayHaveRowsOf(ctx, r, nil) {
 			return r.RunID, nil
 		}
 	}
 	return "", nil
 }
 
-// mayHaveRowsOf is true for a run whose folder cannot be read, as that of another user.
+// mayHaveRowsOf is true for a run whose folder cannot be read, as that of another user. next is nil if the load is the same.
 func (c *Client) mayHaveRowsOf(ctx context.Context, listed Summary, next *Spec) bool {
 	run, err := c.Find(ctx, listed.RunID, FindOptions{Backend: Backend(listed.Backend)})
 	if err != nil {
 		return true
 	}
-	if earlier, err := run.Spec(ctx); err == nil && isOtherLoad(earlier, next) {
+	if earlier, err := run.Spec(ctx); err == nil && next != nil && isOtherLoad(earlier, next) {
 		return false
 	}
 	status, err := run.Status(ctx)

@@ -67,6 +67,19 @@ func TestEachStartAsksBeforeASecondAppend(t *testing.T) {
 	wantInFile(t, target, "SELECT count(*) FROM a", "2")
 }
 
+func TestCopyOfAJobAsksBeforeASecondAppend(t *testing.T) {
+	u := newTestUI(t)
+	source := mappedDatabase(t, "CREATE TABLE a (n)", "INSERT INTO a VALUES (1)", "CREATE TABLE b (n)", "INSERT INTO b VALUES (1)")
+	target := t.TempDir() + "/out.db"
+	first := u.startByPage("a.json", jobBetweenFiles(source, target, "", `{"match": "a"}`))
+	u.writeJob("copy.json", jobBetweenFiles(source, target, "", `{"match": "*"}`))
+	u.post("/runs", u.formOf("copy.json")).want(409, first.ID, "twice")
+	wantInFile(t, target, "SELECT count(*) FROM a", "1")
+	u.startByPage("b.json", jobBetweenFiles(source, target, "", `{"match": "b"}`))
+	u.startByPage("shard.json", jobBetweenFiles(mappedDatabase(t, "CREATE TABLE a (n)", "INSERT INTO a VALUES (2)"), target, "", `{"match": "a"}`))
+	wantInFile(t, target, "SELECT count(*) FROM a", "2")
+}
+
 func TestOnlyRunsWithTheSameRowsCanBeDoubled(t *testing.T) {
 	u := newTestUI(t)
 	text := jobBetweenFiles(mappedDatabase(t, "CREATE TABLE a (n)", "INSERT INTO a VALUES (1), (2)"), t.TempDir()+"/out.db", "", `{"match": "a"}`)

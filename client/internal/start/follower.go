@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/client/internal/identity"
@@ -19,20 +20,21 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
-// A job with the setting every has one active run, its follower. A second run would undo what the first one writes.
+// A job with the setting every has one active run, its follower. A second run would undo what the first one writes, and so
+// would another job that moves the same rows; see samerows.go.
 //
-// Only the back ends say which run is active, so a dead run blocks nothing. The starts of followers with one name take turns:
-// each holds a folder from its look at the back ends until its own run is active there.
+// Only the back ends say which run is active, so a dead run blocks nothing. The starts of followers with one name or one
+// target take turns: each holds a folder from its look at the back ends until its own run is active there.
 
 // otherPlaceTimeout limits how long a start waits for a back end that it does not use.
 const otherPlaceTimeout = 15 * time.Second
 
-// refuseSecondRun refuses a start while the job has a follower. The caller ends the turn after the launch.
+// refuseSecondRun refuses a start while the job or its rows have a follower. The caller ends the turn after the launch.
 func (s *starter) refuseSecondRun(ctx context.Context) error {
 	switch {
 	case s.isStep, job.IsRoundID(s.Run):
 		return nil
-	case !s.Spec.Repeats() && (s.Spec.IsCommand() || !s.hasHadFollower(ctx)): // most starts need no look at other runs
+	case !s.Spec.Repeats() && !s.hasHadFollower(ctx): // most starts need no look at other runs
 		return nil
 	case s.Spec.Repeats() && len(s.turns) == 0:
 		if err := s.takeTurns(ctx); err != nil {
@@ -54,11 +56,21 @@ func (s *starter) stateRoot(ctx context.Context) (checkpoint.Root, bool) {
 	return root, err == nil && root.Dir != s.root.Dir
 }
 
-// hasHadFollower reports whether a follower with the name of the job was ever started from here.
+// turnNames has the order in which all starts take their turns.
+func (s *starter) turnNames() []string {
+	if s.Spec.IsCommand() && !s.Spec.Repeats() {
+		return []string{turnOfTarget(s.Spec)}
+	}
+	return []string{s.Spec.Name, turnOfTarget(s.Spec)}
+}
+
+// hasHadFollower reports whether a follower with the name or the target of the job was ever started from here.
 func (s *starter) hasHadFollower(ctx context.Context) bool {
 	has := func(root checkpoint.Root) bool {
-		exists, _ := fsys.Exists(ctx, root.FS, root.FollowerDir(s.Spec.Name)) // a later step reports a broken folder
-		return exists
+		return slices.ContainsFunc(s.turnNames(), func(name string) bool {
+			exists, _ := fsys.Exists(ctx, root.FS, root.FollowerDir(name)) // a later step reports a broken folder
+			return exists
+		})
 	}
 	state, hasState := s.stateRoot(ctx)
 	return has(s.root) || hasState && has(state)
@@ -67,15 +79,23 @@ func (s *starter) hasHadFollower(ctx context.Context) bool {
 // takeTurns also waits for the local starts of this machine if the run is for a cluster.
 func (s *starter) takeTurns(ctx context.Context) error {
 	if state, hasState := s.stateRoot(ctx); hasState {
-		if err := s.takeTurn(ctx, state); err != nil { // the home folder of a scheduler may be closed to its jobs
+		if err := s.takeTurnsIn(ctx, state); err != nil { // the home folder of a scheduler may be closed to its jobs
 			s.op.Log.Debug("the start does not wait for local ones", "err", err)
 		}
 	}
-	return s.takeTurn(ctx, s.root)
+	return s.takeTurnsIn(ctx, s.root)
 }
 
-func (s *starter) takeTurn(ctx context.Context, root checkpoint.Root) error {
-	dir := root.FollowerDir(s.Spec.Name)
+func (s *starter) takeTurnsIn(ctx context.Context, root checkpoint.Root) error {
+	for _, name := range s.turnNames() {
+		if err := s.takeTurn(ctx, root, root.FollowerDir(name)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *starter) takeTurn(ctx context.Context, root checkpoint.Root, dir string) error {
 	if !root.Run(s.Run).IsOnObjectStore() {
 		if err := fsys.MkdirAll(ctx, root.FS, path.Dir(dir), 0o700); err != nil {
 			return err
@@ -130,7 +150,7 @@ func (s *starter) refuseActiveFollower(ctx context.Context) error {
 	return nil
 }
 
-// refuseFollowerOf refuses the start if one back end has an active follower of the job.
+// refuseFollowerOf refuses the start if one back end has an active follower of the job, or of its rows.
 func (s *starter) refuseFollowerOf(ctx context.Context, b backend.Backend, at operation.Place) error {
 	var filter backend.Filter
 	if cluster, isCluster := b.(backend.ClusterBackend); isCluster {
@@ -156,7 +176,7 @@ func (s *starter) refuseFollowerOf(ctx context.Context, b backend.Backend, at op
 		if err != nil {
 			return err
 		}
-		if !s.isFollowerOfJob(stored) || s.repairs(stored) {
+		if !stored.Repeats() {
 			continue
 		}
 		if !at.Backend.IsCluster() { // on an object store a dead run seems alive for a minute
@@ -164,9 +184,30 @@ func (s *starter) refuseFollowerOf(ctx context.Context, b backend.Backend, at op
 				continue
 			}
 		}
-		return s.secondRunError(row.RunID, stored)
+		if err := s.refuseBeside(ctx, row.RunID, folder, stored); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+// refuseBeside refuses the start if it cannot run beside one active follower.
+func (s *starter) refuseBeside(ctx context.Context, active string, folder checkpoint.Folder, stored *job.Spec) error {
+	isSecondRun := s.isFollowerOfJob(stored) && (s.Spec.Repeats() || !s.Spec.IsCommand())
+	switch {
+	case isSecondRun && s.repairs(stored):
+		return nil
+	case isSecondRun && !s.Spec.IsCommand() && identity.IsRunOf(stored, s.Spec):
+		return s.secondRunError(active, false)
+	}
+	table, harms, err := s.harmsFollower(ctx, folder, stored)
+	switch {
+	case isSecondRun:
+		return s.secondRunError(active, err == nil && !harms)
+	case harms:
+		return s.sameRowsError(active, stored.Name, table)
+	}
+	return err
 }
 
 // isForeign reports whether a run has another staging folder, or a damaged one.
@@ -186,13 +227,30 @@ func (s *starter) repairs(follower *job.Spec) bool {
 	return !s.Spec.Repeats() && isRepair && hasSameTransforms(follower, s.Spec)
 }
 
-func (s *starter) secondRunError(active string, stored *job.Spec) error {
+// secondRunError offers another name only if the start would be harmless with it.
+func (s *starter) secondRunError(active string, mayBeOtherJob bool) error {
 	problem := errcode.New(errcode.Running, "job "+s.Spec.Name, job.Overlap.Mark(fmt.Errorf("it runs continuously already, as run %s", active)))
 	hint := remedy.Hint("%s; to replace that run, end it with %s, and start the job again", remedy.NothingChanged, remedy.Command("kill", active))
-	if s.Spec.IsCommand() || !identity.IsRunOf(stored, s.Spec) {
+	if mayBeOtherJob {
 		hint = remedy.Hint("%s; to replace that run, end it with %s, and start the job again. Another job needs another %s",
 			remedy.NothingChanged, remedy.Command("kill", active), remedy.Name)
 	}
+	problem.Hint, problem.Advice = hint.Fields()
+	return problem
+}
+
+func (s *starter) sameRowsError(active, name, table string) error {
+	what := "the same rows"
+	if table != "" {
+		what = "table " + table
+	}
+	cause := fmt.Errorf("run %s of job %s writes %s to this target continuously already", active, name, what)
+	hint := remedy.Hint("%s; to replace that run, end it with %s, and start this job again", remedy.NothingChanged, remedy.Command("kill", active))
+	if !s.Spec.Repeats() {
+		cause = fmt.Errorf("%w, with other transforms or columns", cause)
+		hint = remedy.Hint("%s; give this job the same ones, or end that run first with %s", remedy.NothingChanged, remedy.Command("kill", active))
+	}
+	problem := errcode.New(errcode.Running, "job "+s.Spec.Name, job.Overlap.Mark(cause))
 	problem.Hint, problem.Advice = hint.Fields()
 	return problem
 }
