@@ -271,7 +271,7 @@ func (s *starter) refuseReplaced(ctx context.Context) error {
 		return err
 	}
 	for _, other := range changed {
-		if lastRoundOf(ctx, s.root.Run(other.ID)).After(lastRoundOf(ctx, s.Folder)) {
+		if folder := s.root.Run(other.ID); lastRoundOf(ctx, folder).After(lastRoundOf(ctx, s.Folder)) && !wasRefusedAtOnce(ctx, folder) {
 			problem := errcode.New(errcode.Running, "resume "+s.Run, job.NewerLoad.Mark(fmt.Errorf("run %s has replaced it with a changed job", other.ID)))
 			problem.Hint, problem.Advice = remedy.Hint("%s; %s continues that run. To go back to the old job, restore it, and start it again",
 				remedy.NothingChanged, remedy.Resume.Of(other.ID)).Fields()
@@ -279,6 +279,16 @@ func (s *starter) refuseReplaced(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// wasRefusedAtOnce reports whether a follower has ended with the refusal of its first round. It has then replaced nothing.
+func wasRefusedAtOnce(ctx context.Context, folder checkpoint.Folder) bool {
+	rounds, err := folder.Rounds(ctx)
+	if err != nil || rounds.Number > 1 {
+		return false
+	}
+	result, err := folder.Result(ctx)
+	return err == nil && result.ExitCode == errcode.ExitUsage
 }
 
 // lastRoundOf returns when the newest round of a follower began; zero if none has.
