@@ -34,7 +34,8 @@ func (u *User) ProveRecent(read func() []string) {
 	u.Changes(1200, 0, 0, 0)
 	u.Exec("DELETE FROM t WHERE id > 3")
 	u.Fails("would delete 1197 of the 1200")
-	u.Changes(0, 0, 1197, 0, "--allow-mass-delete")
+	// This setting changes the job. So the next sync takes no stream, and has a commit at which it can be killed.
+	u.Changes(0, 0, 1197, 0, "--writer=sync.allowMassDelete=true")
 	u.Exec("UPDATE t SET id = 4 WHERE id = 2")
 	u.KillAt("sync.*.commit.after", 0)
 	u.Exec("UPDATE t SET id = 5 WHERE id = 4; UPDATE t SET v = NULL WHERE id = 1; INSERT INTO t VALUES (6, ''); DELETE FROM t WHERE id = 6")

@@ -94,7 +94,7 @@ func (u *User) KillAt(point string, skip int, flags ...string) func() rig.Ran {
 	points, state := u.program.PointsFor(u.t), u.t.TempDir()
 	points.Kill(u.t, point, skip)
 	if ran := u.Sync(append(flags, "--state-dir", state, "--run-id", "killed")...); !points.Hit(point) {
-		u.t.Fatalf("not killed at %s: %s", point, ran.Stderr)
+		u.t.Fatalf("not killed at %s: %s%s", point, ran.Stdout, ran.Stderr)
 	}
 	return func() rig.Ran { return u.rig.Weft(u.t, "resume", "killed", "--state-dir", state) }
 }
