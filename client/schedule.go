@@ -26,6 +26,13 @@ func (c *Client) FindEarlierAppend(ctx context.Context, file string, o LoadOptio
 	return (*EarlierAppend)(result), exported(err)
 }
 
+// FindNewerLoad asks the ledgers whether a run of a job file for the date o.Now would be refused, because it could overwrite the
+// rows of a newer load in some table. It returns the id of that load's run, or "". It changes nothing.
+func (c *Client) FindNewerLoad(ctx context.Context, file string, o LoadOptions, runID string, on Backend) (string, error) {
+	newer, err := start.FindNewerLoad(ctx, c.env, file, jobload.Options(o), runID, operation.Backend(on))
+	return newer, exported(err)
+}
+
 // Scheduler names a program that starts jobs at given times.
 type Scheduler string
 

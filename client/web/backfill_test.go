@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 )
 
@@ -104,6 +105,53 @@ func TestOldDayOfAnUpsertNeedsAnEditor(t *testing.T) {
 	u.post("/job/back-fill", s.days("a.json", 0, 0, "replace", "1")).want(303)
 	u.awaitRuns("a.json", done, done, done)
 	s.wantRows("t WHERE age = 0", 4)
+}
+
+func TestBackFillAsksTheLedgerBeforeItStarts(t *testing.T) {
+	t.Parallel()
+	const upsert, dated = `"writeMode": "update"`, `"where": "day = ${today}"`
+	const versions = "UPDATE orders SET id = 0"
+	for name, tt := range map[string]struct {
+		change, content, reader, writer string
+		want                            int
+	}{
+		"upsert of versions":  {versions, "", ordersOfToday, `"table": "orders", ` + upsert, 409},
+		"one row for one key": {"SELECT 1", "", ordersOfToday, `"table": "orders", ` + upsert, 303},
+		"many tables":         {versions, `"tables": [{"match": "*"}],`, dated, `"table": "{table}", ` + upsert, 409},
+		"replacement":         {"SELECT 1", "", ordersOfToday, `"table": "orders", "preSql": ["DELETE FROM orders"]`, 409},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			people := newTestTeam(t)
+			u, s := people.editor, people.editor.newShop()
+			s.exec(s.from, tt.change+"; ALTER TABLE orders RENAME TO later; CREATE TABLE orders (day INT, wrong INT); INSERT INTO orders SELECT day, 0 FROM later")
+			s.exec(s.to, "CREATE TABLE orders (id INT PRIMARY KEY, day INT, note TEXT)")
+			text, err := os.ReadFile(s.job("a.json", "", tt.reader, tt.writer))
+			failOn(t, err)
+			file := u.writeJob("a.json", strings.Replace(string(text), `"reader":`, tt.content+`"reader":`, 1))
+			s.schedule("a.json", 2)
+			u.awaitRuns("a.json", scheduler.Failed, scheduler.Failed)
+			s.exec(s.from, "DROP TABLE orders; ALTER TABLE later RENAME TO orders")
+
+			// The scheduler does not know of this load.
+			j, err := u.client.Load(file, client.LoadOptions{Now: s.planned})
+			failOn(t, err)
+			run, err := u.client.Start(t.Context(), j, client.StartOptions{Backend: client.Local, LogicalDate: s.planned.Format(time.RFC3339)})
+			failOn(t, err)
+			_, err = run.Wait(t.Context(), client.WaitOptions{})
+			failOn(t, err)
+			s.wantRows("orders", 1)
+
+			answer := people.operator.post("/job/back-fill", s.days("a.json", 1, 1)).want(tt.want)
+			if tt.want == 303 {
+				u.awaitRuns("a.json", scheduler.Failed, scheduler.Succeeded)
+				s.wantRows("orders", 2)
+				return
+			}
+			answer.want(409, "A later day", s.day(1, time.DateOnly))
+			u.awaitRuns("a.json", scheduler.Failed, scheduler.Failed)
+		})
+	}
 }
 
 func TestGridNamesTheFileOfItsNewestRun(t *testing.T) {

@@ -46,16 +46,15 @@ func (d *Dispatcher) BackFill(ctx context.Context, file string, days scheduler.D
 	var filled []time.Time
 	hasOvertaken := false
 	for _, r := range runs {
-		isOvertaken, err := d.isOvertaken(ctx, file, s, r)
+		isOvertaken := d.isOvertaken(ctx, file, s, r.Run)
 		hasRows := isOvertaken
-		if err == nil && !isOvertaken {
+		if !isOvertaken {
 			if !r.NeedsEmpty || r.HasBegun {
 				continue
 			}
-			hasRows, err = d.hasRows(ctx, file, s, r.Run)
-		}
-		if err != nil {
-			return 0, err
+			if hasRows, err = d.hasRows(ctx, file, s, r.Run); err != nil {
+				return 0, err
+			}
 		}
 		if hasRows && d.hasSucceeded(ctx, r.Run) { // the scheduler has forgotten that run, and its start finds it again
 			continue

@@ -6,12 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
-	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // UndatedError refuses a back-fill of days that the schedule has never planned, because they would get the rows of today.
@@ -73,53 +70,11 @@ func matchSameTables(a, b job.Rule) bool {
 	return slices.Equal(a.Match, b.Match) && slices.Equal(a.Schemas, b.Schemas)
 }
 
-// isOvertaken reports whether the ledger would refuse a run that upserts the files of a day, because a later day is loaded.
-// It is false if only the run can tell, as for a source table.
-func (d *Dispatcher) isOvertaken(ctx context.Context, file string, s *scheduler.Schedule, r scheduler.TriedRun) (bool, error) {
-	if r.LaterSuccess.IsZero() || r.Again != "" { // an editor needs the refused run, whose page has the question
-		return false, nil
-	}
-	j, err := d.load(file, s, r.Run)
-	if err != nil {
-		return false, err
-	}
-	later, err := d.load(file, s, scheduler.Run{Planned: r.LaterSuccess, Previous: r.Planned})
-	if err != nil {
-		return false, err
-	}
-	spec := (*job.Spec)(j.Spec())
-	_, writes := spec.LoadSettings()
-	_, laterWrites := (*job.Spec)(later.Spec()).LoadSettings()
-	if writes != laterWrites || !d.upsertsFiles(spec) || d.hasAnswer(ctx, r.Run) {
-		return false, nil
-	}
-	filled, err := d.o.Client.FindRows(ctx, j)
-	return err == nil && filled != "", nil // the run meets the same error, and explains it
-}
-
-// upsertsFiles reports whether a job of one table upserts files in the order of their days. It does no I/O.
-func (d *Dispatcher) upsertsFiles(spec *job.Spec) bool {
-	o := jobledger.Options{Spec: spec, Registry: d.o.Registry, Run: "check"}
-	if spec.HasTables() || spec.Setting.NewFiles || spec.Setting.Decisions.AllowOlder || o.HasPosition() {
+// isOvertaken reports whether a ledger would refuse a run, because it has newer rows.
+func (d *Dispatcher) isOvertaken(ctx context.Context, file string, s *scheduler.Schedule, r scheduler.Run) bool {
+	if r.Again != "" { // an editor needs the refused run, whose page has the question
 		return false
 	}
-	if source, err := o.DescribeSource(); err != nil || !source.HasFiles {
-		return false
-	}
-	writer, err := spec.NewWriter(d.o.Registry, o.Run, nil, nil)
-	if err != nil { // the run reports it
-		return false
-	}
-	defer func() { _ = writer.Close() }() // it has opened nothing
-	return ledger.ModeOf(plugins.TargetInfoOf(writer)) == ledger.Upsert
-}
-
-// hasAnswer reports whether a person has answered the refusal of the last try of a run.
-func (d *Dispatcher) hasAnswer(ctx context.Context, r scheduler.Run) bool {
-	run, _, _ := d.look(ctx, r) // it is nil after an error
-	if run == nil {
-		return false
-	}
-	questions, _ := run.Questions(ctx) // the same
-	return slices.ContainsFunc(questions, func(q client.Question) bool { return q.Answered != "" })
+	newer, _ := d.o.Client.FindNewerLoad(ctx, d.path(file), loadOptions(s, r), r.ID, d.BackendOf(&r)) // the run meets the same error, and explains it
+	return newer != ""
 }

@@ -13,8 +13,6 @@ type TriedRun struct {
 	Run
 	// IsUnplanned says that the schedule has not planned the run, and that its source has moved on to a later time.
 	IsUnplanned bool
-	// LaterSuccess is the last planned time after that of the run that has succeeded; zero if there is none.
-	LaterSuccess time.Time
 }
 
 // TryBackFill changes nothing. It returns what BackFill would return, and the runs that it would add.
@@ -30,7 +28,7 @@ func (m *Machine) TryBackFill(now time.Time, file string, days Days) (runs []Tri
 			continue
 		}
 		isOld := (old == nil || old.State == Skipped) && r.Planned.Before(j.Schedule.Last(now))
-		runs = append(runs, TriedRun{Run: *r, IsUnplanned: isOld && !m.isStagedFor(j, r), LaterSuccess: j.successAfter(r.Planned)})
+		runs = append(runs, TriedRun{Run: *r, IsUnplanned: isOld && !m.isStagedFor(j, r)})
 	}
 	return runs, added, nil
 }
@@ -45,16 +43,6 @@ func (m *Machine) isStagedFor(child *Job, r *Run) bool {
 		load := parent.find(parent.runID(r.Planned))
 		return load != nil && (!load.State.IsFinal() || load == parent.lastLoad())
 	})
-}
-
-// successAfter returns TriedRun.LaterSuccess.
-func (j *Job) successAfter(planned time.Time) (last time.Time) {
-	for _, r := range j.Runs {
-		if r.Kind.IsPlanned() && r.State == Succeeded && r.Planned.After(planned) && r.Planned.After(last) {
-			last = r.Planned
-		}
-	}
-	return last
 }
 
 // trustTarget is called when a run has begun. From then on, the rows in a target that was empty may be those of this job.
