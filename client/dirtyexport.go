@@ -15,10 +15,23 @@ type DirtyExport struct {
 	// Without and Cut count the rows omitted from a .csv file: those without columns, and those with a
 	// truncated value.
 	Without int64 `json:"rows_without_columns"`
-	Cut     int64 `json:"rows_cut"`
+	// Hidden and Untransformed are among Without. They count lines of files: those that were not kept, because they may have
+	// the clear value of a masked or dropped column, and those that need a transform which a replay cannot repeat.
+	Hidden        int64 `json:"rows_hidden,omitempty"`
+	Untransformed int64 `json:"rows_untransformed,omitempty"`
+	Cut           int64 `json:"rows_cut"`
 	// Formulas counts values of a .csv that a spreadsheet would execute.
 	Formulas int64 `json:"formulas"`
 }
+
+// Missing counts the dirty rows that the file lacks.
+func (w *DirtyExport) Missing() int64 { return w.Without + w.Cut }
+
+// Unreadable counts the rows of Without that are neither Hidden nor Untransformed.
+func (w *DirtyExport) Unreadable() int64 { return w.Without - w.Hidden - w.Untransformed }
+
+// WhyMissing has a clause with a count for each reason for which the file lacks rows.
+func (w *DirtyExport) WhyMissing() []string { return (*dirtyrows.Exported)(w).Gaps() }
 
 // ExportDirty writes dirty rows to a new file that only its owner can read. If its name ends in .csv, it has the
 // columns of the row, then the reason. Otherwise it has JSON lines. A .csv file takes the rows of one table.

@@ -169,11 +169,9 @@ func exportText(w *client.DirtyExport) string {
 
 // exportWarnings names the rows that a .csv file cannot take, and its formulas.
 func exportWarnings(w *client.DirtyExport) (text string) {
-	if w.Without > 0 {
-		text += fmt.Sprintf("%s could not be read, without columns: export to a .jsonl file to see them\n", phrase.Plural(int(w.Without), "row"))
-	}
-	if w.Cut > 0 {
-		text += fmt.Sprintf("%s left out, since only the beginning of a long value was kept: export to a .jsonl file to see them, and take the value from the source\n", phrase.Plural(int(w.Cut), "row"))
+	if w.Missing() > 0 {
+		text += fmt.Sprintf("warning: the file is incomplete, and lacks %s: %s. Load such rows from the source; an export to a .jsonl file shows where they are\n",
+			phrase.Plural(int(w.Missing()), "dirty row"), strings.Join(w.WhyMissing(), "; "))
 	}
 	if w.Formulas > 0 {
 		text += fmt.Sprintf("warning: spreadsheets execute values that begin with = + - @ or a tab as formulas; this file has %s of that kind: import its columns as text\n", phrase.Plural(int(w.Formulas), "value"))

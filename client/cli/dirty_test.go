@@ -218,7 +218,7 @@ func TestCutRowsAreNotReplayed(t *testing.T) {
 	  "setting": {"errorLimit": {"record": 2}}}}`, dir))
 	weft(t, nil, "run", job, "--run-id", "r1", "--state-dir", state).want(t, 0, "2 dirty")
 	file := dir + "/rows.csv"
-	weft(t, nil, "dirty", "r1", "--state-dir", state, "--replay", "--export", file).want(t, 0, "1 row in "+file, "1 row left out", ".jsonl")
+	weft(t, nil, "dirty", "r1", "--state-dir", state, "--replay", "--export", file).want(t, 0, "1 row in "+file, "lacks 1 dirty row: 1 row had a long value", ".jsonl")
 	text, err := os.ReadFile(file)
 	if err != nil || !strings.Contains(string(text), "short") || strings.Contains(string(text), "xxx") {
 		t.Errorf("%v, %.300s", err, text)

@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -98,5 +100,51 @@ func TestReplayHasTheLinesThatTheReaderHasRefused(t *testing.T) {
 	editFile(t, n.dir+"/plain.csv", `"2","abc","x","2026-04-03",,`, `"2","5","6","2026-04-03",,`)
 	n.weft("run", n.dir+"/plain-replay.json").want(t, 0, "1 written")
 
-	load("changed", "--column=note=upper(note)").want(t, 2, "nothing to replay", "correct the source")
+	load("changed", "--column=note=upper(note)").want(t, 2, "nothing to replay", "1 row could not be kept", "correct the source")
+}
+
+// loadFaultyLines appends a file to the table t, and prepares the replay. The reader refuses two lines, and the target one.
+func (n *nights) loadFaultyLines(columns string, flags ...string) ran {
+	n.changeMirror("CREATE TABLE mirror.t (id integer CHECK (id <> 3), " + columns + ")")
+	source := write(n.t, n.dir+"/t.csv", "id,N,note\n1,1,a\n2,abc,CANARY\n3,3,c\n4,CANARY,d\n")
+	n.weft(append([]string{"copy", source, "sqlite://" + n.dir + "/mirror.db/t", "--append", "--run-id=r", "--error-limit=3",
+		"--reader=fieldTypes.N=bigint"}, flags...)...).want(n.t, 0, "3 dirty")
+	return n.weft("dirty", "r", "--replay", "--export", n.dir+"/rows.csv")
+}
+
+func TestReplayTransformsTheLinesThatTheReaderHasRefused(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	n.loadFaultyLines("n integer, remark text, twice integer, day text", "--column=twice=N * 2", "--rename=note=remark", "--snake-case",
+		"--where=N > 0", "--partition=day=2026-03-01").want(t, 0, "3 rows in")
+	editFile(t, n.dir+"/rows.csv", `"2","abc"`, `"2","20"`)
+	editFile(t, n.dir+"/rows.csv", `"3","3","c"`, `"30","3","c"`)
+	editFile(t, n.dir+"/rows.csv", `"4","CANARY"`, `"4","-1"`)
+	n.weft("dirty", "r", "--replay", "--export", n.dir+"/rows.csv").want(t, 0, "was not changed")
+	n.weft("run", n.dir+"/rows-replay.json").want(t, 0, "2 written", "1 filtered")
+	n.weft("copy", "sqlite://"+n.dir+"/mirror.db/t", n.dir+"/all.csv").want(t, 0)
+	const want = "id,n,remark,twice,day 1,1,a,2,2026-03-01 2,20,CANARY,40,2026-03-01 30,3,c,6,2026-03-01"
+	if text, err := os.ReadFile(n.dir + "/all.csv"); strings.Join(strings.Fields(string(text)), " ") != want {
+		t.Errorf("the target has %q: %v", text, err)
+	}
+}
+
+func TestReplaySaysWhichLinesItLacks(t *testing.T) {
+	t.Parallel()
+	newNights(t).loadFaultyLines("n integer, note text, origin text", "--column=origin=source_file()").
+		want(t, 0, "1 row in", "incomplete, and lacks 2 dirty rows", "cannot repeat")
+	for flag, columns := range map[string]string{"--drop=note": "n integer", "--column=note=mask(note)": "n integer, note text"} {
+		n := newNights(t)
+		n.loadFaultyLines(columns, flag).want(t, 0, "1 row in", "incomplete, and lacks 2 dirty rows", "masks, replaces or drops")
+		n.weft("dirty", "r", "--replay", "--export", n.dir+"/rows.csv").want(t, 0, "was not changed", "lacks 2 dirty rows", "masks")
+		err := filepath.WalkDir(n.dir, func(name string, _ fs.DirEntry, err error) error {
+			if text, _ := os.ReadFile(name); name != n.dir+"/t.csv" && strings.Contains(string(text), "CANARY") {
+				t.Errorf("%s: %s has the clear value", flag, name)
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
 }

@@ -161,6 +161,19 @@ func TestRefusedRunLeadsToItsJob(t *testing.T) {
 	}
 }
 
+func TestReplayWithoutSomeLinesIsAWarning(t *testing.T) {
+	t.Parallel()
+	u := newTestUI(t)
+	s := u.newShop()
+	s.exec(s.to, "CREATE TABLE t (id INT CHECK (id < 2))")
+	run := u.startByPage("a.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"transform": {"drop": ["phone"]},
+		"reader": {"name": "csv", "parameter": {"path": [%q], "column": [{"name": "id", "type": "long"}, {"name": "phone", "type": "string"}]}},
+		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:%s/to.db", "table": "t"}}}], "setting": {"errorLimit": {"record": 2}}}}`,
+		u.writeJob("in.csv", "1,PLANTED\n2,PLANTED\nPLANTED,3\n"), s.dir))
+	u.post(run.Link("/dirty/replay"), url.Values{}).want(200, "notice warn", "A file with 1 row", "incomplete: it lacks 1 row", "masks, replaces or drops").
+		lacks("PLANTED", "could not be read")
+}
+
 func TestReplayKeepsAStoredPassword(t *testing.T) {
 	u := newTestUI(t)
 	db, schema := mappedMariaDB(t, "CREATE TABLE target (id INT PRIMARY KEY, word VARCHAR(3))")

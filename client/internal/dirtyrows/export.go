@@ -17,24 +17,27 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/support/formula"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Exported says what an export wrote; see client.DirtyExport.
 type Exported struct {
-	RunID    string
-	File     string
-	Rows     int64
-	Without  int64
-	Cut      int64
-	Formulas int64
+	RunID         string
+	File          string
+	Rows          int64
+	Without       int64
+	Hidden        int64
+	Untransformed int64
+	Cut           int64
+	Formulas      int64
 }
 
 // Export writes dirty rows to a new file that only its owner can read.
 func Export(ctx context.Context, r *runhandle.Run, file string, o Options) (wrote *Exported, err error) {
 	err = withDirtyRows(ctx, r, o, func(d *dirtyRun) (err error) {
 		if filepath.Ext(file) == ".csv" {
-			if d, err = d.oneTable(ctx); err != nil {
+			if d, err = d.tableOfFile(ctx); err != nil {
 				return err
 			}
 		}
@@ -63,7 +66,7 @@ func Write(ctx context.Context, r *runhandle.Run, w io.Writer, format Format, o 
 		switch format {
 		case JSONLines:
 		case Spreadsheet:
-			if d, err = d.oneTable(ctx); err != nil {
+			if d, err = d.tableOfFile(ctx); err != nil {
 				return err
 			}
 			put = d.writeCSV(out, wrote, true)
@@ -128,7 +131,8 @@ const byteOrderMark = "\ufeff"
 // --replay loads them again. forPeople writes Spreadsheet instead.
 func (d *dirtyRun) writeCSV(out *bufio.Writer, w *Exported, forPeople bool) func(dirty.Row) error {
 	var names []string
-	for _, c := range d.plan.Columns {
+	columns := d.columns(d.passed != nil)
+	for _, c := range columns {
 		names = append(names, c.Name)
 	}
 	header := make([]*string, 0, len(names)+len(causeColumns))
@@ -150,7 +154,7 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *Exported, forPeople bool) func
 		}
 		fields := d.fieldsOf(r)
 		if fields == nil && !forPeople {
-			w.Without++
+			d.countWithout(w, r)
 			return nil
 		}
 		cut := false
@@ -158,7 +162,7 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *Exported, forPeople bool) func
 		for i, name := range names {
 			value := fields[name]
 			isUnread := r.Stage == dirty.StageRead && name == r.Column
-			if value != nil && d.plan.Columns[i].Kind == plugins.KindTimestamp && !isUnread { // kept in UTC, which a text does not say
+			if value != nil && columns[i].Kind == plugins.KindTimestamp && !isUnread { // kept in UTC, which a text does not say
 				instant := *value + "Z"
 				value = &instant
 			}
@@ -184,22 +188,68 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *Exported, forPeople bool) func
 	}
 }
 
-// fieldsOf returns the values of a row by the columns of the plan, or nil. The fields of a line that the reader has refused
-// have not passed the transforms, and a replay would skip those.
+// columns returns those of a .csv file.
+func (d *dirtyRun) columns(ofSource bool) []plugins.Column {
+	if ofSource {
+		return d.plan.Source
+	}
+	return d.plan.Columns
+}
+
+// fieldsOf returns the values of a row by the columns of the file, or nil.
 func (d *dirtyRun) fieldsOf(r dirty.Row) map[string]*string {
 	if r.Value != nil {
-		return r.Fields()
+		written := r.Fields()
+		if written == nil || d.passed == nil {
+			return written
+		}
+		read := map[string]*string{}
+		for source, result := range d.passed {
+			read[source] = written[result]
+		}
+		return read
 	}
 	var fields map[string]*string
-	if d.plan.Source != nil || len(d.spec.Transforms) > 0 || json.Unmarshal([]byte(r.Readable), &fields) != nil {
+	if d.skipsTransforms() || json.Unmarshal([]byte(r.Readable), &fields) != nil {
 		return nil
 	}
-	for _, c := range d.plan.Columns {
+	for _, c := range d.columns(d.passed != nil) {
 		if _, has := fields[c.Name]; !has {
 			return nil
 		}
 	}
 	return fields
+}
+
+// skipsTransforms reports whether a replay takes only rows that have passed the transforms.
+func (d *dirtyRun) skipsTransforms() bool {
+	return d.passed == nil && (d.plan.Source != nil || len(d.spec.Transforms) > 0)
+}
+
+// countWithout counts a row that has no fields, by its reason.
+func (d *dirtyRun) countWithout(w *Exported, r dirty.Row) {
+	w.Without++
+	switch {
+	case !d.skipsTransforms():
+	case r.Raw == plugins.SecretMask:
+		w.Hidden++
+	case r.Readable != "":
+		w.Untransformed++
+	}
+}
+
+// Gaps has a clause for each reason for which a .csv file lacks rows.
+func (w *Exported) Gaps() (clauses []string) {
+	add := func(rows int64, why string) {
+		if rows > 0 {
+			clauses = append(clauses, phrase.Plural(int(rows), "row")+why)
+		}
+	}
+	add(w.Without-w.Hidden-w.Untransformed, " could not be read or transformed")
+	add(w.Hidden, " could not be kept, because the job masks, replaces or drops a column, and any field of a faulty line may have its clear value")
+	add(w.Untransformed, " would need a transform that a replay cannot repeat")
+	add(w.Cut, " had a long value, of which only the beginning was kept")
+	return clauses
 }
 
 // writeInertRecord writes one line, with formulas turned into text.

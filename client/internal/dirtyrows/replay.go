@@ -8,14 +8,17 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/pick"
@@ -39,7 +42,7 @@ type Replayed struct {
 // target.
 func Replay(ctx context.Context, r *runhandle.Run, file string, o Options) (out *Replayed, err error) {
 	err = withDirtyRows(ctx, r, o, func(d *dirtyRun) (err error) {
-		if d, err = d.oneTable(ctx); err != nil {
+		if d, err = d.tableOfFile(ctx); err != nil {
 			return err
 		}
 		name := d.run
@@ -114,9 +117,9 @@ func (d *dirtyRun) replay(ctx context.Context, file string, stored map[string]st
 
 // writeReplay writes the job of one file, and the file unless it exists.
 func (d *dirtyRun) writeReplay(ctx context.Context, f replayFile, stored map[string]string, registry *plugins.Registry) (*Replayed, error) {
-	out := &Replayed{Exported: &Exported{RunID: d.run, File: f.name, Without: f.without, Cut: f.cut},
-		Job: replayJobOf(f.name), Changed: []string{}, IsKept: f.exists, IsUnfinished: !d.hasSucceeded}
-	text, err := d.replayJob(out, stored, registry)
+	f.leftOut.RunID, f.leftOut.File = d.run, f.name
+	out := &Replayed{Exported: &f.leftOut, Job: replayJobOf(f.name), Changed: []string{}, IsKept: f.exists, IsUnfinished: !d.hasSucceeded}
+	text, err := d.replayJob(out, d.hasSourceColumns(f), stored, registry)
 	if err != nil {
 		return nil, err
 	}
@@ -129,8 +132,8 @@ func (d *dirtyRun) writeReplay(ctx context.Context, f replayFile, stored map[str
 		}
 		if out.Rows == 0 && out.Without > 0 {
 			_ = os.Remove(f.name) // it has only a header
-			return nil, apierror.Usage("--replay", "correct the source, and load such rows from there. An export as JSON Lines shows them",
-				"there is nothing to replay: %s could not be read from the source", phrase.Plural(int(out.Without), "row"))
+			return nil, apierror.Usage("--replay", "correct the source, and load such rows from there. An export as JSON Lines shows where they are",
+				"there is nothing to replay: %s", strings.Join(out.Gaps(), "; "))
 		}
 	}
 	if f.exists || out.Rows > 0 {
@@ -145,7 +148,7 @@ func (d *dirtyRun) writeReplay(ctx context.Context, f replayFile, stored map[str
 }
 
 // replayJob returns the job that loads the exported rows into the original's target.
-func (d *dirtyRun) replayJob(out *Replayed, stored map[string]string, registry *plugins.Registry) ([]byte, error) {
+func (d *dirtyRun) replayJob(out *Replayed, ofSource bool, stored map[string]string, registry *plugins.Registry) ([]byte, error) {
 	spec, err := d.referTo(stored)
 	if err != nil {
 		return nil, err
@@ -155,11 +158,8 @@ func (d *dirtyRun) replayJob(out *Replayed, stored map[string]string, registry *
 		return nil, err
 	}
 	out.Changed = append(out.Changed, changes...)
-	for name := range referencedVariables(spec.Writer.Config) {
-		out.Variables = append(out.Variables, name)
-	}
 	var columns []map[string]string
-	for _, c := range d.plan.Columns {
+	for _, c := range d.columns(ofSource) {
 		columns = append(columns, map[string]string{"name": c.Name, "type": fileType(c)})
 	}
 	content := map[string]any{
@@ -167,6 +167,12 @@ func (d *dirtyRun) replayJob(out *Replayed, stored map[string]string, registry *
 			"fieldDelimiter": ",", "quote": `"`, "nullFormat": "", "column": columns}},
 		"writer": map[string]any{"name": spec.Writer.Plugin, "parameter": writer},
 	}
+	references := []byte(spec.Writer.Config)
+	if ofSource {
+		steps := textOfSteps(spec.Transforms)
+		content["transform"], references = steps, slices.Concat(references, dirty.JSON(steps.Keys))
+	}
+	out.Variables = slices.Sorted(maps.Keys(referencedVariables(references)))
 	file := map[string]any{"job": map[string]any{"content": []any{content},
 		"setting": map[string]any{"errorLimit": map[string]any{"record": 0}, "timezone": d.spec.Setting.Zone,
 			sessionzone.Key: pick.If(d.spec.WriterTraits(registry).SetsSessionZone, d.spec.Setting.SessionZone, ""),

@@ -38,8 +38,10 @@ func idOfDirtyRow(r dirty.Row) dirtyRowID {
 type replayFile struct {
 	name   string
 	exists bool
-	// lacks counts the rows for the next file. without and cut count those that no file can take; see Exported.
-	lacks, without, cut int64
+	// lacks counts the rows for the next file.
+	lacks int64
+	// leftOut counts those that no file can take.
+	leftOut Exported
 }
 
 func replayJobOf(file string) string { return strings.TrimSuffix(file, ".csv") + "-replay.json" }
@@ -106,7 +108,8 @@ func (d *dirtyRun) compareWithFile(ctx context.Context, name string) (f replayFi
 	if err != nil {
 		return f, err
 	}
-	f = replayFile{name: name, exists: true, lacks: counts.Rows - int64(len(matched)), without: counts.Without, cut: counts.Cut}
+	f = replayFile{name: name, exists: true, lacks: counts.Rows - int64(len(matched)), leftOut: counts}
+	f.leftOut.Rows, f.leftOut.Formulas = 0, 0
 	switch {
 	case inFile == nil && unmatched >= f.lacks:
 		f.lacks = 0
@@ -169,6 +172,10 @@ func dividedReplayError(written []*Replayed, lacks int64) error {
 	for _, out := range written {
 		files, commands = append(files, out.File), append(commands, out.Command)
 	}
+	gaps := ""
+	if clauses := written[len(written)-1].Gaps(); len(clauses) > 0 {
+		gaps = ". Some rows are in no file: " + strings.Join(clauses, "; ")
+	}
 	return apierror.Usage("--replay", "repair the files, and run each job whose rows you want and have not loaded yet: "+strings.Join(commands, "; "),
-		"%s was not changed, and lacks %s of the run; the rest is in %s", files[0], phrase.Plural(int(lacks), "dirty row"), strings.Join(files[1:], ", "))
+		"%s was not changed, and lacks %s of the run; the rest is in %s%s", files[0], phrase.Plural(int(lacks), "dirty row"), strings.Join(files[1:], ", "), gaps)
 }

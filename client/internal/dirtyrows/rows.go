@@ -70,6 +70,8 @@ type dirtyRun struct {
 	hasSucceeded bool
 	// exported has the rows that eachRow leaves out, because a file has them already.
 	exported map[dirtyRowID]bool
+	// passed is nil unless a .csv file has the columns of the source. It then has the name of each after the transforms.
+	passed map[string]string
 	// tables has the selected tables with dirty rows, of a run with many tables. Each has its table, and no spec or plan.
 	tables []*dirtyRun
 	table  job.Table
@@ -165,6 +167,15 @@ func (d *dirtyRun) oneTable(ctx context.Context) (_ *dirtyRun, err error) {
 	}
 	one.plan, err = one.folder.Plan(ctx)
 	return &one, err
+}
+
+// tableOfFile is oneTable, with the columns of its .csv file.
+func (d *dirtyRun) tableOfFile(ctx context.Context) (*dirtyRun, error) {
+	one, err := d.oneTable(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return one, one.chooseColumns(ctx)
 }
 
 // eachRow calls do with the rows that the options let through.
