@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
@@ -55,7 +56,7 @@ func (c *catalogue) schema(name string) (*schema, error) {
 	}
 	tables, err := c.list(name)
 	if err != nil {
-		return nil, err
+		return nil, fault.OfSide(fault.Source, false, err)
 	}
 	slices.SortStableFunc(tables, func(a, b plugins.Table) int { return cmp.Compare(a.Name, b.Name) })
 	s := &schema{tables: tables, folded: make(map[string][]plugins.Table, len(tables))}
@@ -187,9 +188,9 @@ func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err e
 				return nil, refusal("", "%s: %w", where, err)
 			case isOpen && (isFound[entry] || i < len(schemas)-1):
 			case missing != "" && !mayMiss && len(s.tables) == 0:
-				return nil, emptySourceError(name, missing, s.hint(missing, rule, c.front))
+				return nil, ofMissingTable(emptySourceError(name, missing, s.hint(missing, rule, c.front)), missing)
 			case missing != "" && !mayMiss:
-				return nil, refusal(s.hint(missing, rule, c.front), "%s: no table matches %q", where, missing)
+				return nil, ofMissingTable(refusal(s.hint(missing, rule, c.front), "%s: no table matches %q", where, missing), missing)
 			case missing == entry && !rule.Optional && !namepattern.IsRegexp(entry): // a misspelled name lets its table through
 				c.log.Warn(fmt.Sprintf("%s skips %q, but there is no such table", where, entry), "subject", "tables", "hint", s.hint(entry, rule, c.front))
 			}
@@ -215,6 +216,11 @@ func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err e
 func (c *catalogue) waitsForTables(rule job.Rule, entry string, earlier owner) bool {
 	onlySelects := rule.As == "" && len(rule.Reader)+len(rule.Writer) == 0 && (len(rule.Transforms) == 0 || !c.front.HasFile())
 	return namepattern.IsRegexp(entry) && !rule.Skip && !earlier.skips && earlier.namesTables && onlySelects
+}
+
+// ofMissingTable adds to an error, as data, the name or the pattern for which the source has no table.
+func ofMissingTable(err error, entry string) error {
+	return fault.OfSide(fault.Source, false, fault.OfMissingTable(err, entry))
 }
 
 // emptySourceError refuses a folder, a database or a schema without any table.

@@ -63,9 +63,14 @@ func (c *Checks) Add(severity plugins.Severity, code, subject, text, hint string
 
 func (c *Checks) add(severity plugins.Severity, w job.Warning) {
 	if severity == plugins.Fail && !c.Failed() {
-		c.facts = job.Facts{Side: map[string]fault.Side{"reader": fault.Source, "writer": fault.Target}[w.Subject]}
+		c.facts = job.Facts{Side: sideOfSubject(w.Subject)}
 	}
 	c.Results = append(c.Results, Grade(severity, c.Masked(w)))
+}
+
+// sideOfSubject returns the side that a result is about; "" for neither.
+func sideOfSubject(subject string) fault.Side {
+	return map[string]fault.Side{"reader": fault.Source, "writer": fault.Target}[subject]
 }
 
 // AddFinding adds what a plugin has found.

@@ -26,6 +26,9 @@ func (c *Checks) checkConnections(ctx context.Context, open *job.Spec) {
 	for _, r := range c.ofTable(open, smallest, func(c *Checks, one *job.Spec) { c.checkSides(ctx, one) }) {
 		switch {
 		case r.Code == errcode.Auth || r.Code == errcode.Unreachable:
+			if !c.Failed() {
+				c.facts = job.Facts{Side: sideOfSubject(r.Subject)}
+			}
 			r.Table = ""
 			c.Results = append(c.Results, r)
 		case r.Severity == plugins.Warn:
