@@ -69,6 +69,31 @@ func TestOneOfRacingFollowersStartsOnYARN(t *testing.T) {
 	}
 }
 
+func TestFollowerOnASilentYARNRefusesALocalStart(t *testing.T) {
+	c := newSyncCase(t, shared.Hadoop(t), 20, `"every": "1s"`, "orders")
+	there, here, conf := rig.RunID("there"), rig.RunID("here"), t.TempDir()
+	for name, property := range map[string]string{"core-site.xml": "<name>fs.defaultFS</name><value>hdfs://127.0.0.1:1</value>",
+		"yarn-site.xml": "<name>yarn.resourcemanager.address</name><value>127.0.0.1:1</value>"} {
+		c.must(os.WriteFile(filepath.Join(conf, name), []byte("<configuration><property>"+property+"</property></configuration>"), 0o600))
+	}
+	startWithoutAnswer := func() int {
+		call := c.call()
+		call.Args, call.Env = []string{"run", "copy.json", "--detach", "--run-id", here}, append(slices.Clone(c.env), "HADOOP_CONF_DIR="+conf)
+		return c.rig.Start(t, call).Wait(t).Code
+	}
+	t.Cleanup(func() { c.weft("kill", there); c.weft("kill", here) })
+	c.weft("submit", "copy.json", "--detach", "--run-id", there).Want(t, 0)
+	if code := startWithoutAnswer(); code != 11 {
+		t.Fatalf("beside the follower, the exit code is %d", code)
+	}
+	c.weft("kill", there)
+	c.weft("run", "copy.json", "--detach", "--run-id", here).Want(t, 0) // the cluster says that the follower has ended
+	c.weft("kill", here)
+	if code := startWithoutAnswer(); code != 0 {
+		t.Fatalf("after the end of the follower, the exit code is %d", code)
+	}
+}
+
 func replaceFollower(t *testing.T, h *cluster.Hadoop, backend, saveAndRun string) {
 	c := newSyncCase(t, h, 20, `"every": "1s"`, "orders")
 	page := c.openUI()

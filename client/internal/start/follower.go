@@ -129,25 +129,29 @@ func (s *starter) endTurns(ctx context.Context) {
 	s.turns = nil
 }
 
-// refuseActiveFollower asks this machine and the cluster. Only the back end of the start must answer.
+// refuseActiveFollower asks this machine and the cluster. The back end of the start must answer, and so must a cluster
+// that has had a follower of the job.
 func (s *starter) refuseActiveFollower(ctx context.Context) error {
 	if err := s.refuseFollowerOf(ctx, s.backend, s.at); err != nil {
 		return err
 	}
 	other := operation.Place{Backend: operation.Local}
 	if !s.at.Backend.IsCluster() {
-		if other = s.op.Env.PlaceOf(s.op.Env.Cluster(), s.Spec.Setting); !s.op.Env.HasCluster() {
+		if !s.op.Env.HasCluster() {
 			return nil
 		}
+		other = s.op.Env.PlaceOf(s.op.Env.Cluster(), s.Spec.Setting)
 	}
 	limited, cancel := context.WithTimeout(ctx, otherPlaceTimeout)
 	defer cancel()
 	err := s.op.WithBackend(other, func(b backend.Backend) error { return s.refuseFollowerOf(limited, b, other) })
-	if err == nil || job.ObstacleOf(err) == job.Overlap {
-		return err
+	switch {
+	case err == nil:
+		s.removeMarks(other)
+	case job.ObstacleOf(err) != job.Overlap:
+		return s.refuseUnseenFollower(other, err)
 	}
-	s.op.Log.Info("weft could not ask whether the job is active elsewhere", "on", other.Backend, "err", err)
-	return nil
+	return err
 }
 
 // refuseFollowerOf refuses the start if one back end has an active follower of the job, or of its rows.

@@ -140,6 +140,7 @@ func (s *starter) carryOut(ctx context.Context) (*runhandle.Run, error) {
 		s.isNew = false
 		return s.carryOut(ctx)
 	}
+	s.markClusterFollower()
 	launched, err := s.backend.Launch(ctx, &s.Launch)
 	if err != nil {
 		return nil, err
