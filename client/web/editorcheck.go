@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -77,7 +78,8 @@ func (c *call) checkDraft(e *editor) error {
 	}
 	for _, list := range [][]finding{v.Failures, v.Warnings, v.Notes} {
 		for i, f := range list {
-			if list[i].Hint = c.spellHint(e.text, f.Hint, f.Advice); f.Grade != "NOTE" {
+			list[i].Hint = c.spellHint(e.text, f.Hint, f.Advice)
+			if f.Grade != "NOTE" {
 				list[i].Remedy = e.buttonsFor(j, remedy.Of(f.Hint, f.Advice))
 			}
 		}
@@ -100,10 +102,10 @@ func remarksOf(plan *client.Plan) map[string][]client.Remark {
 	return remarks
 }
 
-// asPlanned returns a result in the words of the plan, if that has it too. The check puts a table and a setting before them.
+// asPlanned returns a result in the words of the plan, if that has the same finding. The check has joined its key and its text.
 func asPlanned(r client.CheckResult, planned []client.Remark) client.Remark {
 	for _, remark := range planned {
-		if remark.Grade == r.Grade && remark.Text != "" && strings.HasSuffix(r.Message, remark.Text) {
+		if remark.Grade == r.Grade && job.MessageOf(plugins.Finding{Key: remark.Key, Text: remark.Text}) == r.Message {
 			return remark
 		}
 	}
@@ -131,6 +133,20 @@ var stepOfFailure = lazyregexp.New(`^((E\d+ )?(\w+|describe \w+): )+`)
 
 // withoutStep removes the setting with which the check begins a failure, and the step with which the plan does.
 func withoutStep(text string) string { return stepOfFailure().ReplaceAllString(text, "") }
+
+// adviceOnInferredType ends the cause of a row that does not fit an inferred type. A dirty row is stored with only its words.
+const adviceOnInferredType = "give one in fieldTypes, or set inferRows to 0"
+
+// spellCause returns the cause of a dirty row with the name of the control for its type. textOf returns the job, or nil.
+func (c *call) spellCause(cause string, textOf func() *client.JobText) string {
+	if !strings.Contains(cause, adviceOnInferredType) {
+		return cause
+	}
+	if text := textOf(); text == nil || !text.IsNative() || text.IsYAML() {
+		return cause
+	}
+	return strings.ReplaceAll(cause, adviceOnInferredType, c.text("control.otherType", c.text("editor.step.columns")))
+}
 
 // add lists a finding, or adds its table to an equal one.
 func (v *checkedView) add(subject string, r client.Remark) {

@@ -2,6 +2,7 @@ package web
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -233,4 +234,54 @@ func TestSaveReplacesAFollowerWithAnOlderName(t *testing.T) {
 	if active := u.activeRuns(); len(active) != 1 || active[0] == "follow" {
 		t.Fatalf("the active runs are %q", active)
 	}
+}
+
+func TestPagesShowAFollowerThatWasNotReplaced(t *testing.T) {
+	t.Parallel()
+	people := newTestTeam(t)
+	u := people.editor
+	s := u.newShop()
+	text := s.follow()
+	s.awaitCount(clearMails, 2)
+	const goesOn, look = "goes on with the old text", "Change not applied"
+	awaitNoNote := func() {
+		failOn(t, cluster.Await(t.Context(), time.Minute, "the end of the note", func(context.Context) error {
+			if failure := u.diskTextOf("follow.json").failure; failure != "" {
+				return errors.New(failure)
+			}
+			return nil
+		}))
+		u.get("/job?file=follow.json").want(200).lacks(look, `id="outdated"`)
+		u.get("/?state=failed").want(200).lacks("file=follow.json")
+	}
+	for _, broken := range []string{strings.Replace(withMaskedMail(text), `"sync"`, `"PLANTED"`, 1), "<<<<<<< HEAD"} {
+		u.writeJob("follow.json", broken)
+		u.await("/job?file=follow.json", goesOn, look, "The whole message")
+		people.operator.await("/job?file=follow.json", goesOn, look).lacks("PLANTED")
+		people.operator.await("/?state=failed", "file=follow.json", goesOn, look).lacks("PLANTED")
+		people.operator.inChinese("/").want(200, "更改未生效", "仍在使用旧内容")
+		u.writeJob("follow.json", text)
+		awaitNoNote()
+	}
+	if active := u.activeRuns(); len(active) != 1 || active[0] != "follow" {
+		t.Fatalf("the active runs are %q", active)
+	}
+}
+
+func TestPagesShowAFollowerWhoseReplacementHasNotStarted(t *testing.T) {
+	t.Parallel()
+	u := newTestTeam(t).editor
+	s := u.newShop()
+	text := s.follow()
+	s.awaitCount(clearMails, 2)
+	other := strings.Replace(text, "to.db", "other.db", 1)
+	u.writeJob("other.json", other)
+	u.postJSON("/runs", `{"file": "other.json", "run_id": "other"}`).want(200)
+	u.writeJob("follow.json", other) // the other follower refuses it
+	u.await("/job?file=follow.json", "the new one has not started", "run other of job other")
+	u.await("/?state=failed", "file=follow.json", "the new one has not started")
+
+	u.writeJob("follow.json", text)
+	u.post("/runs", u.formOf("follow.json")).want(303)
+	u.await("/?state=running", "file=follow.json").lacks("has not started")
 }

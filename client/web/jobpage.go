@@ -44,6 +44,8 @@ type jobView struct {
 	Notices       *jobNotices
 	// Planned is nil without a team.
 	Planned *plannedRuns
+	// Outdated says that the follower was not replaced after a change on the disk; otherwise it is empty.
+	Outdated string
 	// Form is nil for a user who cannot change the schedule.
 	Form *scheduleForm
 	// IsRetired says that the user has just retired the job.
@@ -77,7 +79,7 @@ func (c *call) wasJobOfTeam(file listedFile, name string) bool {
 	if c.team == nil {
 		return false
 	}
-	if c.team.dispatcher.Job(name).Schedule != nil {
+	if c.team.dispatcher.Job(name).Schedule != nil || c.outdatedText(name) != "" {
 		return true
 	}
 	versions, err := c.team.versions.Numbers(name)
@@ -112,7 +114,10 @@ func (c *call) jobPage() (err error) {
 	v.Rows = trendOf(v.Grid.Runs, func(r gridRun) float64 { return float64(max(r.Rows, 0)) })
 	v.Time = trendOf(v.Grid.Runs, func(r gridRun) float64 { return r.Took.Seconds() })
 	v.Positions, v.MorePositions = own[:min(len(own), somePositions)], max(len(own)-somePositions, 0)
-	v.Planned = c.plannedRunsOf(v.File)
+	v.Planned, v.Outdated = c.plannedRunsOf(v.File), c.outdatedText(v.File)
+	if v.Outdated != "" && c.seesValues() {
+		v.Outdated = c.text("named.original", v.Outdated, c.diskTextOf(v.File).failure)
+	}
 	if c.isFragment() {
 		return c.fragment("job.live", v)
 	}

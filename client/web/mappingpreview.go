@@ -79,7 +79,7 @@ func (c *call) previewRows() error {
 		}
 	}
 	for i, row := range p.Rows {
-		shown := previewRow{Number: i + 1, Filtered: row.Filtered, Dirty: row.Dirty}
+		shown := previewRow{Number: i + 1, Filtered: row.Filtered, Dirty: c.spellCause(row.Dirty, func() *client.JobText { return m.text })}
 		for _, column := range v.Columns {
 			shown.Cells = append(shown.Cells, cellOf(row, column))
 		}

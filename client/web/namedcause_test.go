@@ -148,3 +148,31 @@ func TestChineseHintNamesItsControlOnALineOfItsOwn(t *testing.T) {
 		t.Errorf("the hint has the lines %q", lines)
 	}
 }
+
+func TestChinesePagesTranslateTheScheduleAsAUser(t *testing.T) {
+	t.Parallel()
+	u := newTestTeam(t).editor
+	s := u.newShop()
+	s.job("a.json", "", `"table": "orders"`, `"table": "t", "create": "missing"`)
+	s.schedule("a.json", 1)
+	u.awaitRuns("a.json", scheduler.Succeeded)
+	run := runLink(u.team.dispatcher.Job("a.json").Runs[0].ID, "local", "")
+	u.get(run).want(200, "started by (schedule)")
+	for _, path := range []string{run, "/audit"} {
+		u.inChinese(path).want(200, "（调度）").lacks("由 (schedule)", ">(schedule)") // the stored job keeps the name
+	}
+}
+
+func TestCauseOfADirtyRowNamesTheControlOfItsType(t *testing.T) {
+	t.Parallel()
+	u := newTestUI(t)
+	path := u.writeJob("in.csv", "id,n\n1,1\n2,2\n3,3\n4,abc\n")
+	reader := fmt.Sprintf(`"reader": {"name": "csv", "parameter": {"path": [%q], "infer": true, "header": true, "inferRows": 2}},
+		"writer": {"name": "null", "parameter": {}}`, path)
+	const control = "choose another type for the column in the step Columns"
+	u.runFile(u.writeJob("a.json", `{"weft": 1, "job": {"content": [{`+reader+`}]}}`), "a")
+	u.get("/runs/a/dirty/rows").want(200, control).lacks("fieldTypes")
+	u.get("/runs/a?values=1").want(200, control).lacks("give one in fieldTypes")
+	u.get("/runs/a").want(200).lacks("give one in fieldTypes")
+	newMappedJob(t, "%s", reader).ask("preview", "table", "").want(200, control).lacks("give one in fieldTypes")
+}

@@ -125,6 +125,7 @@ func (c *call) dirtyRows() error {
 	}
 	rows := make([]shownDirtyRow, len(found.Rows))
 	for i := range rows {
+		found.Rows[i].Cause = c.spellCause(found.Rows[i].Cause, func() *client.JobText { return c.jobTextOf(run) })
 		rows[i] = shownDirtyRow{&found.Rows[i], valuesOf(&found.Rows[i])}
 	}
 	return c.pageOrFragment(c.text("course.dirty"), "dirty.rows", rows)

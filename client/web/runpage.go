@@ -40,11 +40,33 @@ type shownRun struct {
 	rights
 	// Values says that the user has asked for the values of rows.
 	Values bool
+	// spell names the controls of the wizard in a cause. It may be nil.
+	spell func(cause string) string
 }
 
 func (c *call) shownRun() (shownRun, error) {
 	run, err := c.client.Find(c.ctx, c.r.PathValue("id"), client.FindOptions{Backend: client.Backend(c.r.URL.Query().Get("backend"))})
-	return shownRun{run, c.rights(), c.r.URL.Query().Get("values") == "1"}, err
+	spell := func(cause string) string {
+		return c.spellCause(cause, func() *client.JobText { return c.jobTextOf(run) })
+	}
+	return shownRun{run, c.rights(), c.r.URL.Query().Get("values") == "1", spell}, err
+}
+
+// jobTextOf returns the present text of the job file of a run; nil if the job folder has none.
+func (c *call) jobTextOf(run *client.Run) *client.JobText {
+	spec, err := run.Spec(c.ctx)
+	if err != nil {
+		return nil
+	}
+	file, _ := c.jobOfRun(spec)
+	if file == nil {
+		return nil
+	}
+	text, err := c.jobs.ReadFile(file.File)
+	if err != nil {
+		return nil
+	}
+	return client.NewJobText(string(text))
 }
 
 // Link returns an address below the page of the run. query has names and values.
@@ -66,10 +88,13 @@ func (r shownRun) Part(name string, query ...string) string {
 
 // Cause returns a cause as the user may see it.
 func (r shownRun) Cause(text string, reason plugins.Reason) string {
-	if r.Values || r.HidesValues { // forUser has replaced the whole text
+	if !r.Values && !r.HidesValues { // otherwise the user wants the values, or forUser has replaced the whole text
+		text = client.WithoutValues(text, reason)
+	}
+	if r.spell == nil {
 		return text
 	}
-	return client.WithoutValues(text, reason)
+	return r.spell(text)
 }
 
 // runView is the page of a run. While the run is active, its head, its tables and its course are polled apart, so that
@@ -116,7 +141,7 @@ func (v *runView) CountsChanges() bool {
 // Look returns the state that the page shows.
 func (v *runView) Look() client.State { return lookOf(client.State(v.Status.State), v.Outcome) }
 
-// Progress returns that of an active run. A sync does not know yet which of its written rows change the target.
+// Progress returns the counters of an active run. A sync does not know yet which of its written rows change the target.
 func (v *runView) Progress() client.Progress {
 	progress := v.Status.Snapshot
 	if v.IsSync {
@@ -232,7 +257,7 @@ func (c *call) readStatus(v *runView) (err error) {
 		v.Status.Job = cmp.Or(v.Status.Job, spec.Name)
 		v.Job, v.CanRepeat = c.jobOfRun(spec)
 		v.from, v.to = spec.Endpoints()
-		v.StartedBy = spec.StartedBy
+		v.StartedBy = c.accountText(spec.StartedBy)
 		v.IsSync = (*job.Spec)(spec).OnlySyncs()
 	}
 	r := v.Status.Result

@@ -102,5 +102,17 @@ func (c *call) auditPage() error {
 	found := searchFor(search)
 	entries = slices.DeleteFunc(entries, func(e audit.Entry) bool { return !found(e.User, string(e.Event), e.Action, e.Subject, e.Address) })
 	shown, p := pageOf(c, entries, rowsOfList)
+	shown = slices.Clone(shown)
+	for i := range shown {
+		shown[i].User = c.accountText(shown[i].User)
+	}
 	return c.list("audit", "audit", map[string]any{"Entries": shown, "Pager": p, "Search": search})
+}
+
+// accountText translates the names under which weft itself acts, such as "(schedule)". It returns any other name as it is.
+func (c *call) accountText(name string) string {
+	if key := "account." + name; c.text(key) != key {
+		return c.text(key)
+	}
+	return name
 }

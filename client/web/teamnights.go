@@ -14,14 +14,14 @@ import (
 
 const daysOfHome = 14
 
-// looks are the states of jobs and days, the most urgent first. Only a follower is failing, behind or stopped.
-var looks = []string{"failed", "failing", "retrying", "killed", "behind", "late", "unloaded", "running", "waiting", "paused", "stopped",
-	"succeeded", "skipped", "idle"}
+// looks are the states of jobs and days, the most urgent first. Only a follower is failing, outdated, behind or stopped.
+var looks = []string{"failed", "failing", "outdated", "retrying", "killed", "behind", "late", "unloaded", "running", "waiting", "paused",
+	"stopped", "succeeded", "skipped", "idle"}
 
 func compareLooks(a, b string) int { return slices.Index(looks, a) - slices.Index(looks, b) }
 
 // lookGroups says under which number at the top a job counts.
-var lookGroups = map[string]string{"failed": "failed", "failing": "failed", "retrying": "failed", "killed": "failed",
+var lookGroups = map[string]string{"failed": "failed", "failing": "failed", "outdated": "failed", "retrying": "failed", "killed": "failed",
 	"behind": "late", "late": "late", "running": "running", "succeeded": "succeeded"}
 
 // homeJob is a row of the first page.
@@ -41,6 +41,10 @@ type homeJob struct {
 	Follower *followerReport
 	// Cause and Code describe a failure. Only the jobs on the page get them.
 	Cause, Code string
+	// Outdated says that its follower was not replaced after a change on the disk; otherwise it is empty.
+	Outdated string
+	// Pauser is PausedBy in the user's language.
+	Pauser string
 	// Parents has the jobs that hold a run back, each once.
 	Parents []scheduler.Wait
 	// OtherZone is the zone of the schedule, unless the pages have the same.
@@ -106,6 +110,7 @@ func (c *call) homeJobs(now time.Time) (jobs []*homeJob, days []time.Time, g gap
 	}
 	c.addCauses(jobs)
 	c.markBroken(jobs)
+	c.markOutdated(jobs)
 	return jobs, days, g
 }
 
@@ -122,7 +127,7 @@ func (c *call) knownJobs(files listed[listedFile]) (jobs []*homeJob) {
 		if isGone { // the list of files may be older than this job
 			f = c.listFile(j.File, listedFile{})
 		}
-		if f.JobSummary == nil && j.Schedule != nil {
+		if f.JobSummary == nil && (j.Schedule != nil || c.outdatedText(j.File) != "") {
 			f = listedFile{JobSummary: &client.JobSummary{Name: j.File, MayAppend: true}, File: j.File}
 		}
 		if f.JobSummary != nil {
@@ -293,12 +298,13 @@ func (c *call) addCauses(jobs []*homeJob) {
 
 // explain says why a job waits, or has failed.
 func (c *call) explain(j *homeJob) {
+	j.Pauser = c.accountText(j.PausedBy)
 	for _, w := range j.Waits() {
 		if !slices.ContainsFunc(j.Parents, func(other scheduler.Wait) bool { return other.File == w.File }) {
 			j.Parents = append(j.Parents, w)
 		}
 	}
-	if !j.isIn("failed") || j.Look == "killed" {
+	if !j.isIn("failed") || j.Look == "killed" || j.Look == "outdated" {
 		return
 	}
 	report := cmp.Or(j.Lead.report, new(runReport))

@@ -34,6 +34,8 @@ type plannedRuns struct {
 	// Shown begins with the runs that need attention. More counts the rest.
 	Shown         []plannedRun
 	More, Waiting int
+	// Pauser is PausedBy in the user's language.
+	Pauser string
 }
 
 // plannedRun is a run of the scheduler as the user may see it.
@@ -43,6 +45,8 @@ type plannedRun struct {
 	Link string
 	// Why explains a failure.
 	Why string
+	// Starter is By in the user's language.
+	Starter string
 }
 
 // Look is the state that a page shows. A waiting run may be late, or wait for a retry.
@@ -64,7 +68,7 @@ func (r plannedRun) Look() string {
 }
 
 func (c *call) plannedRunOf(r *scheduler.Run) plannedRun {
-	shown := plannedRun{Run: r}
+	shown := plannedRun{Run: r, Starter: c.accountText(r.By)}
 	if r.HasBegun {
 		shown.Link = runLink(r.ID, c.team.dispatcher.BackendOf(r), "")
 	}
@@ -95,6 +99,7 @@ func (c *call) plannedRunsOf(file string) *plannedRuns {
 		return nil
 	}
 	p := &plannedRuns{Job: c.team.dispatcher.Job(file)}
+	p.Pauser = c.accountText(p.PausedBy)
 	rank := func(r *scheduler.Run) int {
 		return slices.Index([]bool{r.State.IsActive(), p.IsOwed(r), r.State == scheduler.Waiting, true}, true)
 	}
