@@ -24,7 +24,7 @@ type Error struct {
 	Diagnostics []Diagnostic
 	// Checks are set if the checks before a submission have failed.
 	Checks []CheckResult
-	// Facts say as data what is known about the cause, as those of a Result do.
+	// Facts describe the cause as data, such as the name of a missing table.
 	Facts Facts
 	// IsTranslated says that a page of weft ui has written Message and Hint in the language of its user.
 	IsTranslated bool

@@ -55,7 +55,8 @@ func (c *Client) runWithSameRows(ctx context.Context, j *Job, on Backend, runs [
 	return "", nil
 }
 
-// mayHaveRowsOf is true for a run whose folder cannot be read, as that of another user. next is nil if the load is the same.
+// mayHaveRowsOf reports whether a listed run may have written rows that next would load again. It is true if the folder of
+// the run cannot be read, as when another user owns it. next is nil if the load is the same.
 func (c *Client) mayHaveRowsOf(ctx context.Context, listed Summary, next *Spec) bool {
 	run, err := c.Find(ctx, listed.RunID, FindOptions{Backend: Backend(listed.Backend)})
 	if err != nil {

@@ -26,7 +26,7 @@ const (
 	uploadIDLength = 12
 )
 
-// isUploadID accepts the folder of a draft, and never that of a saved job; see uploadcopy.go.
+// isUploadID reports whether id names the upload folder of a draft. It is false for a saved job; see uploadcopy.go.
 func isUploadID(id string) bool {
 	return strings.Contains(id, "-") && uploadsOf("/"+uploadsFolder+"/"+id) == id
 }

@@ -45,7 +45,7 @@ type whenView struct {
 	IsTeam bool
 	Zone   string
 	File   string
-	// Variables have the values of the schedule. Those of the draft are only for trials.
+	// Variables have the values of the schedule. The values in the draft are only for trials.
 	Variables []client.Variable
 	// Warning is the key of a text that says why the job does not suit the choice. It may be empty.
 	Warning string

@@ -20,7 +20,7 @@ type scheduleView struct {
 	// Command installs a planned schedule, and Submits says that this runs the job on the cluster.
 	Command string
 	Submits bool
-	// Variables are those of an installed schedule, and Fields the ones that were posted for a planned one.
+	// Variables has the variables of an installed schedule. Fields has the posted variables of a planned one.
 	Variables   []client.Variable
 	Fields      map[string]string
 	HidesValues bool

@@ -41,7 +41,7 @@ func namesIn(text []byte) (names jobNames) {
 	return names
 }
 
-// addTables adds the tables below a value, but not those of a rule that skips them. key is that of the value, in lower case.
+// addTables adds the tables that n names, unless a rule skips them. key is the key of n in its object, in lower case.
 func (names *jobNames) addTables(key string, n *jsontree.Node) {
 	if skip := n.Get("skip"); key == "tables" && skip != nil && skip.Text == "true" {
 		return

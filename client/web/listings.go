@@ -26,7 +26,7 @@ func (h *listings) close() {
 // listedRun is a run in a list.
 type listedRun struct {
 	client.Summary
-	// identity is that of its job; nil if only the name is known.
+	// identity says to which job the run belongs; nil if only the name is known.
 	identity *identity.Identity
 }
 

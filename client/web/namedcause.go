@@ -147,7 +147,7 @@ func (c *call) stepText(cause namedCause) string {
 
 // explanation stands beside the message of a failure, or in its place.
 type explanation struct {
-	// Named is the cause for a user who sees no values, or whose language is not that of the message.
+	// Named is the cause for a user who sees no values, or who does not read English.
 	Named string
 	// Step is set for a user who sees no values.
 	Step string

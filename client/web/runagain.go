@@ -21,7 +21,8 @@ func (c *call) changedJobOf(spec *client.Spec) (file string, _ *client.Job, _ er
 	stored := (*job.Spec)(spec)
 	o := c.loadOptionsFor(saved.File, nil)
 	if first := stored.Start.FirstTry; !first.IsZero() {
-		if o.PlannedTime = first; !o.Now.IsZero() {
+		o.PlannedTime = first
+		if !o.Now.IsZero() {
 			o.Now = first.In(o.Now.Location())
 		}
 	}

@@ -46,7 +46,8 @@ func (c *call) scheduleFormOf(file string, text []byte) (f *scheduleForm, err er
 	if s, _ := jobfile.ReadSchedule(file, text, nil); s != nil { // the page shows a mistake elsewhere
 		f.written, f.InFile = *s, s.HasStarts() && c.team != nil
 	}
-	if s := f.written; f.InFile {
+	if f.InFile {
+		s := f.written
 		f.ScheduleOptions, f.After = client.ScheduleOptions{At: s.At, Zone: cmp.Or(s.Zone, f.Zone), Submit: s.Submit}, s.After
 	} else if f.At == "" {
 		f.At = "0 2 * * *"

@@ -48,7 +48,7 @@ func filesOf(jobs []*homeJob) string {
 	return string(text)
 }
 
-// chosenJobs returns the jobs that the form names: in job, and as a list in JSON in others, which has those of other pages.
+// chosenJobs returns the jobs that the form names. The field job has this page's, and others has a JSON list for the other pages.
 // No filter is asked again, because it may now find a job that the user has never seen. gone has the unknown names.
 func (c *call) chosenJobs(now time.Time) (chosen []*homeJob, gone []string, _ error) {
 	if err := c.team.dispatcher.ReadSchedules(); err != nil {

@@ -15,8 +15,8 @@ import (
 )
 
 // No upload changes the folder of a saved job, because that job may run, and a copy of its file reads the same folder. A draft
-// gets a folder of its own, whose id is that of the job's folder, a hyphen, and that of the draft. It begins with links to the
-// job's files. Saving gives its files to the job.
+// gets a folder of its own, whose id joins the ids of the job's folder and of the draft with a hyphen. It begins with links to
+// the job's files. Saving gives its files to the job.
 
 var uploadsInText = lazyregexp.New(`/\.uploads/([0-9a-f]{12}(-[0-9a-f]{12})?)\b`)
 
@@ -94,11 +94,13 @@ func (c *call) saveWithUploads(d *client.Draft, file string, text *client.JobTex
 		err = c.mirrorUploads(read, own)
 	}
 	before := *text
-	if *text = *d.Read(withUploads(text.String(), read, own)); err == nil {
+	*text = *d.Read(withUploads(text.String(), read, own))
+	if err == nil {
 		err = save()
 	}
 	if isWritten := isNew && uploadsOf(string(d.Stored())) == own; err != nil && !isWritten {
-		if *text = before; isNew {
+		*text = before
+		if isNew {
 			err = errors.Join(err, c.jobs.RemoveAll(filepath.Join(uploadsFolder, own)))
 		}
 		return err

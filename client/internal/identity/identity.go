@@ -21,7 +21,7 @@ import (
 type Identity struct {
 	job.Origin
 	Name string
-	// Route is that of route.Between. It is empty for a job file that does not load.
+	// Route stands for the source and the target; see route.Between. It is empty for a job file that does not load.
 	Route string
 	// RelativeFile is all that weft 0.9.0 has stored of a file that a command has named without its whole path. It is the
 	// end of that path, from a slash on.

@@ -13,7 +13,7 @@ import (
 
 // Record is stored for a job file that weft has created or renamed: in the folder of its team, or else in the state folder.
 type Record struct {
-	// ID and FirstFile are those of job.Origin.
+	// ID identifies the job across renames. FirstFile is the path that the job had before it got an ID, if any.
 	ID        string `json:"id"`
 	FirstFile string `json:"first_file,omitempty"`
 }

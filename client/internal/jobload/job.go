@@ -131,7 +131,7 @@ func (j *Job) WithTable(pattern string) *Job {
 	return &some
 }
 
-// OriginOf returns job.Spec.Origin. argument is that of Options, which names the file if a command has saved its job.
+// OriginOf returns the file and the identity of a job. If a command has saved the job, argument names its file.
 func OriginOf(env *operation.Env, file, argument string) job.Origin {
 	if file == monitor.ServerName || !builtjob.FrontEndOf(file).HasFile() {
 		file = strings.Trim(argument, "'")

@@ -15,7 +15,7 @@ import (
 type Stream struct {
 	// Source is empty for a rule, which has many tables.
 	Source string
-	// Name and Condition are those of plugins.Stream.
+	// Name is the name that the job gives its position, and Condition selects the rows. Both may be empty.
 	Name, Condition string
 	// Target is empty if the writer does not name it. For a rule it is only the start of the name.
 	Target string

@@ -117,7 +117,7 @@ func (r *retirement) ownPositions(ctx context.Context, at operation.Place, root 
 	return folders, hasOthers, nil
 }
 
-// allPositions returns the positions of all jobs with a name, also those of their tables.
+// allPositions returns the positions of all jobs with a name, and the positions of their tables.
 func allPositions(ctx context.Context, root checkpoint.Root, name string) (all []checkpoint.Position, _ error) {
 	tables, err := root.TablesOfJob(ctx, name)
 	if err != nil {

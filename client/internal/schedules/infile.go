@@ -48,7 +48,8 @@ func Changed(text string, changes []Change) (string, error) {
 	}
 	var err error
 	for _, c := range changes {
-		if key := path.To(c.Key...); c.Value == nil {
+		key := path.To(c.Key...)
+		if c.Value == nil {
 			err = errors.Join(err, t.Remove(key))
 		} else {
 			err = errors.Join(err, t.Set(key, c.Value))

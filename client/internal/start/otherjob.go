@@ -47,7 +47,7 @@ func listedMoves(ctx context.Context, op *operation.Op, open *job.Spec) (_ moves
 	return movesOf(open, tables), err
 }
 
-// storedMoves has the tables that a run has listed. A follower has those of its last round that has ended.
+// storedMoves returns the tables that a run has listed. For a follower it reads the last round that has ended.
 func storedMoves(ctx context.Context, folder checkpoint.Folder, open *job.Spec) (moves, error) {
 	if open.Repeats() {
 		if rounds, err := folder.Rounds(ctx); err == nil && rounds.Last != nil {
@@ -112,7 +112,7 @@ func RunsWithSameRows(ctx context.Context, env *operation.Env, j *jobload.Job, o
 		return parallel.Each(ctx, operation.SpecsAtOnce, ids, func(ctx context.Context, i int, id string) error {
 			folder := root.Run(id)
 			stored, err := folder.Spec(ctx)
-			if err != nil { // as that of another user
+			if err != nil { // the folder may belong to another user
 				return ctx.Err()
 			}
 			earlier := openOf(ctx, folder, stored)
