@@ -71,27 +71,33 @@ func TestOneOfRacingFollowersStartsOnYARN(t *testing.T) {
 
 func TestFollowerOnASilentYARNRefusesALocalStart(t *testing.T) {
 	c := newSyncCase(t, shared.Hadoop(t), 20, `"every": "1s"`, "orders")
-	there, here, conf := rig.RunID("there"), rig.RunID("here"), t.TempDir()
+	there, conf := rig.RunID("there"), t.TempDir()
 	for name, property := range map[string]string{"core-site.xml": "<name>fs.defaultFS</name><value>hdfs://127.0.0.1:1</value>",
 		"yarn-site.xml": "<name>yarn.resourcemanager.address</name><value>127.0.0.1:1</value>"} {
 		c.must(os.WriteFile(filepath.Join(conf, name), []byte("<configuration><property>"+property+"</property></configuration>"), 0o600))
 	}
-	startWithoutAnswer := func() int {
+	start := func(run string, env ...string) *rig.Running {
 		call := c.call()
-		call.Args, call.Env = []string{"run", "copy.json", "--detach", "--run-id", here}, append(slices.Clone(c.env), "HADOOP_CONF_DIR="+conf)
-		return c.rig.Start(t, call).Wait(t).Code
+		call.Args, call.Env = []string{"run", "copy.json", "--run-id", run}, slices.Concat(c.env, env)
+		return c.rig.Start(t, call)
 	}
-	t.Cleanup(func() { c.weft("kill", there); c.weft("kill", here) })
+	follow := func(run string, env ...string) {
+		running := start(run, env...)
+		c.must(cluster.Await(t.Context(), rig.Timeout, "run "+run, func(context.Context) error {
+			if active := c.weft("list").Stdout; !strings.Contains(active, run) {
+				return fmt.Errorf("the active runs are:\n%s", active)
+			}
+			return nil
+		}))
+		c.weft("kill", run)
+		running.Wait(t)
+	}
+	t.Cleanup(func() { c.weft("kill", there) })
 	c.weft("submit", "copy.json", "--detach", "--run-id", there).Want(t, 0)
-	if code := startWithoutAnswer(); code != 11 {
-		t.Fatalf("beside the follower, the exit code is %d", code)
-	}
+	start(rig.RunID("refused"), "HADOOP_CONF_DIR="+conf).Wait(t).Want(t, 11)
 	c.weft("kill", there)
-	c.weft("run", "copy.json", "--detach", "--run-id", here).Want(t, 0) // the cluster says that the follower has ended
-	c.weft("kill", here)
-	if code := startWithoutAnswer(); code != 0 {
-		t.Fatalf("after the end of the follower, the exit code is %d", code)
-	}
+	follow(rig.RunID("answered")) // the cluster says that the follower has ended
+	follow(rig.RunID("silent"), "HADOOP_CONF_DIR="+conf)
 }
 
 func replaceFollower(t *testing.T, h *cluster.Hadoop, backend, saveAndRun string) {
