@@ -24,7 +24,15 @@ func (w writerSQL) Refill(ctx context.Context, c sqldb.Conn, r sqldb.Refill) err
 			return err
 		}
 		return sqldb.OnAllRows(c, func() error {
-			return sqldb.ExecAll(ctx, c, "DELETE FROM "+into, "INSERT INTO "+into+" ("+r.Columns+") SELECT "+r.Columns+" FROM "+from)
+			_, err := c.Exec(ctx, "DELETE FROM "+into)
+			switch {
+			case err != nil:
+			case r.Columns == "":
+				_, err = merger.CopyNoColumns(ctx, c, "INSERT", into, from)
+			default:
+				_, err = c.Exec(ctx, "INSERT INTO "+into+" ("+r.Columns+") SELECT "+r.Columns+" FROM "+from)
+			}
+			return err
 		})
 	}, r.Check)
 	if err == nil {

@@ -12,7 +12,7 @@ import (
 )
 
 var merger = &sqldb.Merger{HasChecksums: true, Update: updateJoined, CountsOnlyChanges: true, JoinsInDelete: true, Content: rowContent,
-	DeleteEach: deleteEach, MustReinsert: updateMovesInstants, NowInUTC: "UTC_TIMESTAMP()", TemporaryClause: temporaryClause,
+	DeleteEach: deleteEach, MustReinsert: updateMovesInstants, NowInUTC: "UTC_TIMESTAMP()", TemporaryClause: temporaryClause, HasEmptyRows: true,
 	RefusesTemporary: func(c sqldb.Conn) bool { return c.(*writeSession).refusesTemporary }}
 
 // temporaryClause is sqldb.Merger.TemporaryClause. A rollback must empty the table, whatever the default engine is.

@@ -31,7 +31,8 @@ func (w writerSQL) Refill(ctx context.Context, c sqldb.Conn, r sqldb.Refill) err
 // moveRows inserts some quoted columns of the staged rows into the target, and drops the staging table.
 func moveRows(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table, columns string) error {
 	into, from := target.Quoted(quotes), staging.Quoted(quotes)
-	if err := execOnAllRows(ctx, c, "INSERT INTO "+into+" ("+columns+")"+overriding(c)+" SELECT "+columns+" FROM "+from); err != nil {
+	list := pick.If(columns == "", "", " ("+columns+")"+overriding(c)) // all columns may be generated
+	if err := execOnAllRows(ctx, c, "INSERT INTO "+into+list+" SELECT "+columns+" FROM "+from); err != nil {
 		return err
 	}
 	return sqldb.ExecAll(ctx, c, "DROP TABLE "+from)

@@ -18,7 +18,7 @@ const (
 )
 
 var merger = &sqldb.Merger{HasChecksums: true, Update: sqldb.UpdateFrom("UPDATE"), Overriding: overriding, Refuse: refuseSync, Content: rowContent,
-	TemporaryClause: temporaryClause, NowInUTC: "(now() AT TIME ZONE 'UTC')",
+	TemporaryClause: temporaryClause, NowInUTC: "(now() AT TIME ZONE 'UTC')", SelectsNoColumn: true,
 	DeleteEach:    sqldb.DeleteNumbered("tableoid", "ctid"),
 	NeedsReinsert: func(err error) bool { return sqlState(err) == stateGeneratedAlways || sqlState(err) == stateExclusion }}
 

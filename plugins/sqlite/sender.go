@@ -81,7 +81,7 @@ func newSender(ctx context.Context, db *sqldriver.DB, l *sqlwrite.Load) (sqlwrit
 			s.keys = append(s.keys, index)
 		}
 	}
-	if direct {
+	if direct || len(l.Columns) == 0 { // no SELECT has rows without columns
 		return s.direct, nil
 	}
 	if _, err := db.Exec(ctx, "DROP TABLE IF EXISTS temp."+unitTable); err != nil {

@@ -99,10 +99,10 @@ func (db *Database) CopyAndCount(ctx context.Context, c Conn, verb, into, from s
 		return 0, err
 	}
 	merger, list := db.System.Merger, strings.Join(columns, ", ")
-	statement := verb + " INTO " + into + " (" + list + ")" + merger.OverridingClause(c) + " SELECT " + list + " FROM " + from
-	if len(columns) == 0 { // all columns are generated
-		statement = verb + " INTO " + into + " SELECT FROM " + from
+	if len(columns) == 0 {
+		return merger.CopyNoColumns(ctx, c, verb, into, from)
 	}
+	statement := verb + " INTO " + into + " (" + list + ")" + merger.OverridingClause(c) + " SELECT " + list + " FROM " + from
 	if slices.Contains(columns, identity) {
 		statement = merger.WithIdentity(into, statement)
 		db.MarkSessionAltered() // an error may leave the permission on

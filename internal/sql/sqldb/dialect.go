@@ -148,6 +148,9 @@ func OnConflict(i InsertStatement) string {
 	} else if i.IsStrict {
 		verb = "INSERT OR ABORT"
 	}
+	if len(i.Columns) == 0 { // all are generated. This form inserts one row
+		return verb + " INTO " + i.Into + " DEFAULT VALUES"
+	}
 	statement := verb + " INTO " + i.Into + " (" + strings.Join(i.Columns, ", ") + ") " + i.Source()
 	if i.Mode != sqlconfig.Upsert {
 		return statement

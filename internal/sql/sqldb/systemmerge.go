@@ -48,6 +48,8 @@ type Merger struct {
 	DeleteEach func(ctx context.Context, c Conn, table, gone, content string) (int64, error)
 	// StrictInsert, if not empty, is the form of INSERT that overrules what a table says about conflicts.
 	StrictInsert string
+	// SelectsNoColumn says that a SELECT may have no column. HasEmptyRows says that VALUES (), () inserts rows of defaults.
+	SelectsNoColumn, HasEmptyRows bool
 	// StoresAnyValue says that the type of a column does not limit its values, so one time may have many spellings.
 	StoresAnyValue bool
 	// HasChecksums says that the reader of the target is a sqlsum.Server.
@@ -88,6 +90,27 @@ func UpdateFrom(verb string) func(t, s, condition string, columns []string) stri
 	return func(t, s, condition string, columns []string) string {
 		return verb + " " + t + " AS t SET " + JoinEach("%[1]s = s.%[1]s", columns, ", ") + " FROM " + s + " AS s WHERE " + condition
 	}
+}
+
+// CopyNoColumns inserts a row of defaults for each row of a FROM clause, and counts them. A job needs that if all its columns
+// are generated. verb is a form of INSERT.
+func (merger *Merger) CopyNoColumns(ctx context.Context, c Conn, verb, into, from string) (inserted int64, _ error) {
+	if merger.SelectsNoColumn {
+		return c.Exec(ctx, verb+" INTO "+into+" SELECT FROM "+from)
+	}
+	const rowsPerStatement = 1000
+	left, err := QueryNumber(ctx, c, "SELECT COUNT(*) FROM "+from)
+	for left > 0 && err == nil {
+		rows, values := int64(1), " DEFAULT VALUES"
+		if merger.HasEmptyRows {
+			rows = min(left, rowsPerStatement)
+			values = " () VALUES ()" + strings.Repeat(", ()", int(rows)-1)
+		}
+		left -= rows
+		rows, err = c.Exec(ctx, verb+" INTO "+into+values)
+		inserted += rows
+	}
+	return inserted, err
 }
 
 // OverridingClause returns what stands before the query of an INSERT that has values for identity columns; it may be "".

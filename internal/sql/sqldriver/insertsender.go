@@ -36,7 +36,10 @@ func NewInsertSender(db *DB, l *sqlwrite.Load, into sqlconn.Table) *InsertSender
 			s.Insertion.Key = append(s.Insertion.Key, name)
 		}
 	}
-	s.maxRows = min(l.Config.BatchSize, max(d.MaxParameters/max(len(l.Columns), 1), 1))
+	s.maxRows = 1 // of DEFAULT VALUES
+	if len(l.Columns) > 0 {
+		s.maxRows = min(l.Config.BatchSize, max(d.MaxParameters/len(l.Columns), 1))
+	}
 	return s
 }
 

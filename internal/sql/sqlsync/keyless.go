@@ -42,7 +42,11 @@ func (sy *Syncer) planKeyless(ctx context.Context, t *sqldb.Table, why string) (
 
 // content returns the expression for the content of a row.
 func (m merge) content() string {
-	return m.syncer.System.Merger.Content(m.syncer.migrator.ContentColumns(m.table))
+	columns := m.syncer.migrator.ContentColumns(m.table)
+	if len(columns) == 0 { // all are generated, so only the number of rows can differ
+		return "0"
+	}
+	return m.syncer.System.Merger.Content(columns)
 }
 
 // counted returns a derived table with each content, and its numbers of rows in the staging table and in the target.
