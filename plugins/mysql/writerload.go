@@ -75,6 +75,9 @@ func (s *sender) loadCharset() string {
 // usesLoadData reports whether the next batch uses LOAD DATA. After a failure, some batches use INSERT
 // directly.
 func (s *sender) usesLoadData(rows int) bool {
+	if len(s.columns) == 0 { // all are generated, and a line cannot have no field
+		return false
+	}
 	if !s.canLoad || rows < 32 {
 		return false
 	}
