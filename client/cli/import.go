@@ -77,7 +77,13 @@ increments. A file that you have edited keeps your changes.`,
 			if err != nil {
 				return err
 			}
-			return e.print("report", report, func() string { return importText(report) })
+			if e.output != "text" {
+				return e.printObject(report)
+			}
+			if _, err := io.WriteString(e.stdout, importText(report, e.mask.Text)); err != nil {
+				return fmt.Errorf("print report: %w", err)
+			}
+			return nil
 		},
 	}
 	flags := cmd.Flags()
@@ -150,7 +156,8 @@ func (e *env) readAESKey(ctx context.Context, file string) (string, error) {
 	return key, nil
 }
 
-func importText(r *dataxweb.Report) string {
+// importText passes through mask what may come from DataX-Web. A mask in a fixed sentence would tell the password to its reader.
+func importText(r *dataxweb.Report, mask func(string) string) string {
 	var b strings.Builder
 	outcomes := map[dataxweb.Outcome]int{}
 	var blocked, active, missed int
@@ -162,11 +169,11 @@ func importText(r *dataxweb.Report) string {
 		}
 		if len(j.NeedsPerson) > 0 {
 			blocked++
-			writeImportedJob(&b, "PERSON", j, slices.Concat(j.NeedsPerson, j.Advice))
+			writeImportedJob(&b, "PERSON", j, mask, nil)
 		}
 	}
 	for _, j := range r.Jobs {
-		reasons := j.Advice
+		var reasons []string
 		switch j.Outcome {
 		case dataxweb.Kept:
 			reasons = append(reasons, "you have edited its file, so weft has updated only its position")
@@ -176,8 +183,8 @@ func importText(r *dataxweb.Report) string {
 		if j.MissedRuns > 1 {
 			reasons = append(reasons, fmt.Sprintf(`Continue starts %d runs, one for each missed time. A later "loadedUntil" leaves some out`, j.MissedRuns))
 		}
-		if len(j.NeedsPerson) == 0 && len(reasons) > 0 {
-			writeImportedJob(&b, "NOTE", j, reasons)
+		if len(j.NeedsPerson) == 0 && len(j.Advice)+len(reasons) > 0 {
+			writeImportedJob(&b, "NOTE", j, mask, reasons)
 		}
 	}
 	var counts []string
@@ -202,9 +209,12 @@ func importText(r *dataxweb.Report) string {
 	return b.String()
 }
 
-func writeImportedJob(b *strings.Builder, grade string, j dataxweb.Job, reasons []string) {
-	fmt.Fprintf(b, "%-6s  job %d  %s\n", grade, j.ID, oneLine(cmp.Or(j.File, j.Title)))
-	for _, reason := range reasons {
-		fmt.Fprintf(b, "        %s\n", oneLine(reason))
+func writeImportedJob(b *strings.Builder, grade string, j dataxweb.Job, mask func(string) string, fixed []string) {
+	fmt.Fprintf(b, "%-6s  job %d  %s\n", grade, j.ID, mask(oneLine(cmp.Or(j.File, j.Title))))
+	for _, reason := range slices.Concat(j.NeedsPerson, j.Advice) {
+		fmt.Fprintf(b, "        %s\n", mask(oneLine(reason)))
+	}
+	for _, sentence := range fixed {
+		fmt.Fprintf(b, "        %s\n", sentence)
 	}
 }

@@ -38,8 +38,8 @@ const (
 const (
 	selectJobs = `SELECT j.id, j.add_time, j.job_desc, j.job_cron, j.trigger_status, j.child_jobid, j.glue_type, j.executor_handler,
  j.executor_route_strategy, j.executor_block_strategy, j.executor_timeout, j.alarm_email, j.jvm_param, j.job_json,
- j.increment_type, j.replace_param, j.replace_param_type, j.inc_start_time, j.inc_start_id, j.primary_key, j.partition_info,
- j.last_handle_code, p.name AS project FROM job_info j LEFT JOIN job_project p ON p.id = j.project_id WHERE j.id > %d ORDER BY j.id`
+ j.increment_type, j.replace_param, j.replace_param_type, j.inc_start_time, j.inc_start_id, j.primary_key, j.reader_table,
+ j.partition_info, j.last_handle_code, p.name AS project FROM job_info j LEFT JOIN job_project p ON p.id = j.project_id WHERE j.id > %d ORDER BY j.id`
 	selectDataSources = `SELECT id, datasource_name, jdbc_url, jdbc_username, jdbc_password FROM job_jdbc_datasource
  WHERE status = 1 AND id > %d ORDER BY id`
 	// The code 200 is a success. A run that was started and has not answered has the handle_code 0.

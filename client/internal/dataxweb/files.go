@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // draftSuffix follows the name of a job file that a person must complete. A server does not take such a file for a job.
@@ -77,7 +78,7 @@ func (im *importer) store(ctx context.Context, t *translation, text string) (fil
 	if err != nil {
 		return "", "", err
 	}
-	isAsWritten := team.NameFor(old) == known.Digest && (file != t.file) == known.IsDraft
+	isAsWritten := team.NameFor(old) == known.Digest && (file == t.file || known.IsDraft) // a person may have accepted a draft as it is
 	switch {
 	case !exists && known.Digest != "":
 		t.noteRemoved(known)
@@ -86,7 +87,8 @@ func (im *importer) store(ctx context.Context, t *translation, text string) (fil
 		im.state.Jobs[t.key()] = now
 		return file, Unchanged, writeSecrets(ctx, t.secrets)
 	case exists && (!isAsWritten || file == t.file && now.IsDraft):
-		return file, Kept, im.keep(ctx, t, file, old, text, now)
+		outcome, err := im.keep(ctx, t, file, old, text, now)
+		return file, outcome, err
 	}
 	if err := errors.Join(writeSecrets(ctx, t.secrets), im.write(ctx, wanted, text)); err != nil {
 		return "", "", err
@@ -112,14 +114,16 @@ func (t *translation) noteRemoved(known importedJob) {
 	}
 }
 
-// keep changes only the position and stillRunsIn in a file that a person has edited, because an old position would load rows twice.
-func (im *importer) keep(ctx context.Context, t *translation, file, old, text string, now importedJob) error {
+// keep changes only the position and stillRunsIn in a file that a person has edited or renamed, because an old position would load
+// rows twice.
+func (im *importer) keep(ctx context.Context, t *translation, file, old, text string, now importedJob) (Outcome, error) {
 	known := im.state.Jobs[t.key()]
+	isEdited := team.NameFor(old) != known.Digest
 	if file == t.file && known.Shape == now.Shape && (known.IsDraft || !now.IsDraft) { // the person has seen these reasons
 		t.blockers, t.advice = nil, nil
 	}
 	if file != t.file && len(t.blockers) == 0 {
-		t.block("you have edited its draft: rename it to %s", t.file)
+		t.block("you have %s: rename it to %s", pick.If(isEdited, "edited its draft", "made a draft of it"), t.file)
 	}
 	has, moved := client.NewJobText(old).Text(t.position.path), withPosition(old, t.position.path, t.position.value)
 	edited := old
@@ -136,16 +140,19 @@ func (im *importer) keep(ctx context.Context, t *translation, file, old, text st
 	}
 	if edited != old {
 		if err := im.write(ctx, file, edited); err != nil {
-			return err
+			return Kept, err
 		}
+	}
+	if !isEdited { // the next import must not take these changes for those of a person
+		known.Digest = team.NameFor(edited)
 	}
 	im.state.Jobs[t.key()] = known
 	if known.Shape == now.Shape {
-		return nil
+		return pick.If(isEdited || len(t.blockers) > 0, Kept, pick.If(edited == old, Unchanged, Updated)), nil
 	}
 	newer := t.file + ".new"
 	t.advise("the file differs from the job that DataX-Web has now. weft has kept it, and has written that job to %s", newer)
-	return errors.Join(writeSecrets(ctx, t.secrets), im.write(ctx, newer, text))
+	return Kept, errors.Join(writeSecrets(ctx, t.secrets), im.write(ctx, newer, text))
 }
 
 // withMark returns an edited job file with the stillRunsIn that the job has now.

@@ -207,8 +207,9 @@ func (im *importer) check(t *translation, text string) error {
 	if len(t.parents) > 0 && (t.hasWindow || mayAppend && !j.UsesClock()) {
 		t.advise("DataX-Web runs it after each start of its parent by hand. weft does not if that could load the same rows again")
 	}
-	if t.lacksEnd && mayAppend {
-		t.block("its condition has the start of its increment but not the end, so a late run appends rows that the next one reads again")
+	if t.missingEnd != "" && mayAppend {
+		t.block("its condition has the start of its increment but not the end, so a late run appends rows that the next one reads again: "+
+			`add "end": %q to "params", and AND COLUMN < '${end}' to the condition, or <= if it has > for the start`, t.missingEnd)
 	}
 	if t.times == "" || len(t.blockers) > 0 {
 		return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/javaoptions"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
@@ -92,7 +93,7 @@ func (im *importer) takeWindow(t *translation) {
 			hasStart, hasEnd = hasStart || strings.Contains(v.Value, startMark), hasEnd || strings.Contains(v.Value, endMark)
 		}
 	}
-	t.hasWindow, t.lacksEnd = hasStart, hasStart && !hasEnd
+	t.hasWindow, t.missingEnd = hasStart, pick.If(hasStart && !hasEnd, dates.Replace(endMark), "")
 	if hasStart && t.isZoned && !strings.Contains(pattern, "d") {
 		t.block(`its times have the pattern %s without a day, so a run that is made up later would read other rows: add the day in "params"`, pattern)
 	}

@@ -26,8 +26,8 @@ type translation struct {
 	// times say when the job starts, or the first job above it. They are empty if they cannot be translated.
 	times    string
 	position position
-	// lacksEnd says that an increment by time uses its start, but not its end.
-	lacksEnd bool
+	// missingEnd is the value of the end of an increment by time that uses only its start.
+	missingEnd string
 	// lacksValues says that its increment could not be translated.
 	lacksValues bool
 	// hasWindow says that an increment by time uses its start.
@@ -183,7 +183,12 @@ func (im *importer) takeTimes(t *translation) {
 	t.schedule.Zone = im.Zone.String()
 	if err != nil || !schedule.IsQuartz(cron) {
 		t.schedule.At = cron
-		t.block("its time %q: %v", cron, cmp.Or(err, errors.New("it lacks the form of Quartz")))
+		hint := `write its times into "at"`
+		_, rest, _ := strings.Cut(cron, " ")
+		if minutes, err := schedule.ParseTimes("0 " + rest); err == nil && schedule.IsQuartz(cron) {
+			hint = fmt.Sprintf(`if one start in each of its minutes is enough, write %q into "at"`, minutes.String())
+		}
+		t.block("its time %q: %v; %s", cron, cmp.Or(err, errors.New("it lacks the form of Quartz")), hint)
 		return
 	}
 	t.times = times.String()

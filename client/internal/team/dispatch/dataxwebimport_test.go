@@ -3,6 +3,7 @@
 package dispatch
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -153,4 +154,57 @@ func TestImportMakesUpOnlyTheDaysThatAReaderCanSelect(t *testing.T) {
 		}
 	}
 	w.Says(0, "runs, one for each missed time", w.command(aesKey)...)
+}
+
+func TestImportTakesOpenRangesAndAliases(t *testing.T) {
+	w := newWeek(t)
+	jobs := []wizardJob{{where: "id > ${startId}"}, {query: "select id, ts from src where id >= ${startId}"},
+		{query: "select s.id as order_id, ts from src s where s.id > ${startId} and s.id <= ${endId}"}}
+	for i, j := range jobs {
+		row := byID(2)
+		row["trigger_status"], row["last_handle_code"] = 0, 200
+		if i == 0 {
+			row["replace_param"] = "-DstartId=%s"
+		}
+		w.add(i+1, j, row)
+		w.data.Exec(fmt.Sprintf("CREATE TABLE t%d (id int, ts datetime)", i+1))
+	}
+	w.add(4, wizardJob{table: "other", where: "id > ${startId}"}, byID(2))
+	report := w.importAll()
+	if j := report[4]; !strings.Contains(strings.Join(j.NeedsPerson, ""), "not the one table") {
+		t.Errorf("the job whose ids are those of another table: %+v", j)
+	}
+	for range 2 {
+		w.data.Exec("INSERT INTO src (ts) VALUES (now()), (now()), (now())")
+		for id := 1; id <= len(jobs); id++ {
+			w.Says(0, "", "run", filepath.Join(w.folder, report[id].File))
+			dbrig.Same(t, report[id].File, w.data.Rows("SELECT id FROM src WHERE id > 2 ORDER BY id"),
+				w.data.Rows(fmt.Sprintf("SELECT id FROM t%d ORDER BY id", id)))
+		}
+	}
+}
+
+func TestRenamedDraftIsNotEdited(t *testing.T) {
+	w := newDataXWeb(t)
+	row := byID(7)
+	row["executor_route_strategy"] = "SHARDING_BROADCAST"
+	w.add(1, wizardJob{where: idRange}, row)
+	w.add(2, wizardJob{}, columns{"job_cron": "0/10 0/5 * * * ?", "job_desc": "a test"})
+	out := w.Says(0, `into "at"`, w.command(aesKey)...)
+	if !strings.Contains(out, "weft connections test logs in") || !strings.Contains(out, "a-******-2.json") { // the password is test
+		t.Errorf("a fixed sentence is masked, or a title is not:\n%s", out)
+	}
+	dbrig.Must(0, os.Rename(w.folder+"/shop/orders-1.json.draft", w.folder+"/shop/orders-1.json"))(t)
+	for _, step := range []struct {
+		id   int
+		want dataxweb.Outcome
+	}{{7, dataxweb.Unchanged}, {9, dataxweb.Updated}, {9, dataxweb.Unchanged}} {
+		w.db.Exec(fmt.Sprint("UPDATE job_info SET inc_start_id = ", step.id))
+		if j := w.importAll()[1]; j.Outcome != step.want || len(j.NeedsPerson) > 0 {
+			t.Errorf("at the id %d: %+v, want %s", step.id, j, step.want)
+		}
+		w.wantIn("shop/orders-1.json", fmt.Sprintf(`"startLocation": "%d"`, step.id))
+	}
+	w.edit("shop/orders-1.json", `"channel": 3`, `"channel": 5`)
+	w.Says(0, "you have edited its file", w.command(aesKey)...)
 }
