@@ -85,8 +85,8 @@ func newChecker(t *testing.T, p page) *checker {
 	if err := os.WriteFile(filepath.Join(c.dir, "weft-site.json"), []byte("{}"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if strings.HasPrefix(p.path, "plugins/") {
-		c.plugin = path.Base(path.Dir(p.path))
+	if name, isSystem := strings.CutPrefix(p.path, "docs/systems/"); isSystem && name != "object-stores.md" {
+		c.plugin = strings.TrimSuffix(name, ".md")
 	}
 	for _, b := range p.blocks {
 		if !slices.Contains(shellLanguages, b.language) {

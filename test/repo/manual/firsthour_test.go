@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -29,10 +28,6 @@ func openEmptyTerminal(t *testing.T) *terminal {
 	return term
 }
 
-func TestFollowAccept(t *testing.T) {
-	openEmptyTerminal(t).followAll(t, readPage(t, "docs/reference/accept.md").steps(t), nil)
-}
-
 func TestFollowPagesWithDatabases(t *testing.T) {
 	source := startSource(t)
 	target := startTarget(t)
@@ -43,41 +38,21 @@ func TestFollowPagesWithDatabases(t *testing.T) {
 		if err := target.Exec(t.Context(), "", "DROP DATABASE IF EXISTS reports", "CREATE DATABASE reports OWNER etl"); err != nil {
 			t.Fatal(err)
 		}
-		return openShop(t, source, "@dwh/", "@"+target.Addr()+"/", "make build", "true") // the terminal has the program
+		return openShop(t, source, "@pg1/", "@"+target.Addr()+"/", " pg1/", " "+target.Addr()+"/",
+			"psql -h pg1 -U etl", psqlAs(target, "etl", password),
+			"make build", "true") // the terminal has the program
 	}
 
-	for _, path := range []string{"README.md", "docs/README.zh-CN.md"} {
+	for _, path := range []string{"README.md", "docs/guide.zh-CN.md"} {
 		t.Run(filepath.Base(path), func(t *testing.T) {
-			steps := readPage(t, path).steps(t)
-			onCluster := slices.IndexFunc(steps, func(s step) bool { return strings.HasPrefix(s.command, "weft doctor") })
-			if onCluster < 5 {
-				t.Fatalf("the examples for a cluster begin at step %d", onCluster)
-			}
 			term := open(t)
 			term.screen = openScreen(t)
-			term.followAll(t, steps[:onCluster], map[string]string{
-				"--by log": asRoot + ` -e "GRANT REPLICATION SLAVE, REPLICATION CLIENT, PROCESS ON *.* TO etl"`,
-			})
+			term.play(t, path)
 		})
 	}
-	t.Run("move-into-an-applications-schema", func(t *testing.T) {
-		if err := target.Exec(t.Context(), "", "CREATE DATABASE application OWNER etl"); err != nil {
-			t.Fatal(err)
-		}
-		const plans = "CREATE TABLE plans (id int PRIMARY KEY); INSERT INTO plans VALUES (1)"
-		host, port, _ := strings.Cut(target.Addr(), ":")
-		term := openShop(t, source, "@db2/shop", "@"+target.Addr()+"/application")
-		t.Cleanup(func() { term.paste(t, "weft kill follow; wait") })
-		term.must(t, asRoot+` shop -e "GRANT REPLICATION SLAVE, REPLICATION CLIENT, PROCESS ON *.* TO etl; `+plans+`"`)
-		term.must(t, "PGPASSWORD="+password+" psql -h "+host+" -p "+port+` -U etl application -c "`+plans+
-			`; CREATE TABLE orders (id serial PRIMARY KEY, customer text, amount numeric, created_at timestamptz)"`)
-		term.followAll(t, readPage(t, "docs/how-to/move-into-an-applications-schema.md").steps(t), map[string]string{"--prepare": awaitStatus("follow", "follows the log")})
-	})
-}
-
-// awaitStatus returns a command that ends when the status of a run matches a pattern.
-func awaitStatus(run, pattern string) string {
-	return fmt.Sprintf(`timeout 120 sh -c 'until weft status %s 2>&1 | grep -q "%s"; do :; done'`, run, pattern)
+	for _, path := range []string{"docs/systems/mysql.md", "docs/systems/postgresql.md", "docs/systems/sqlite.md"} {
+		t.Run(filepath.Base(path), func(t *testing.T) { open(t).play(t, path) })
+	}
 }
 
 // asRoot is how the pages call the client of the source.
@@ -105,6 +80,11 @@ func startTarget(t *testing.T) *cluster.Postgres {
 	}
 	t.Cleanup(func() { target.Close() })
 	return target
+}
+
+// psqlAs returns the command that calls the client of the target.
+func psqlAs(target *cluster.Postgres, user, password string) string {
+	return fmt.Sprintf("PGPASSWORD=%s psql -X -h %s -p %d -U %s", password, target.Host, target.Port, user)
 }
 
 // namesOfSource returns pairs of a text that names the server db1 in a page, and its replacement.

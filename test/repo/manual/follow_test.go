@@ -5,16 +5,20 @@ package manual
 import (
 	"crypto/rand"
 	"flag"
-	"slices"
+	"path"
 	"strings"
 	"testing"
 )
 
 var running = flag.String("running", "", "the state `folder` of servers that KEEP=1 make demo has left; the test uses them")
 
-// The tutorial with Hive starts the servers and stops them. The how-to pages use them in between.
+// onDemo are the pages that need the servers of the demo.
+var onDemo = []string{"docs/clusters/nightly-loads.md", "docs/systems/hive.md", "docs/systems/hdfs.md", "docs/systems/ftp.md",
+	"docs/old-jobs/sqoop.md", "docs/old-jobs/datax-and-flinkx.md"}
+
+// The tutorial with Hive starts the servers and stops them. The other pages use them in between.
 func TestFollowPages(t *testing.T) {
-	steps := readPage(t, "docs/tutorial-hive.md").steps(t)
+	steps := readPage(t, "docs/clusters/mysql-to-hive.md").steps(t)
 	start, lessons, stop := steps[0], steps[1:len(steps)-1], steps[len(steps)-1]
 	if !strings.Contains(start.command, "make demo") || stop.command != "devcluster down\n" {
 		t.Fatalf("the tutorial begins with %q and ends with %q", start.command, stop.command)
@@ -42,8 +46,8 @@ func TestFollowPages(t *testing.T) {
 		sameRows(t, term, `devcluster mysql "SELECT *, DATE(created_at) FROM shop.orders"`, `devcluster hive "SELECT * FROM ods.orders"`)
 	})
 	term.hosts = mapHosts(t, term)
-	for _, h := range howTos {
-		t.Run(h.page, func(t *testing.T) { h.follow(t, term) })
+	for _, page := range onDemo {
+		t.Run(path.Base(page), func(t *testing.T) { term.playOnDemo(t, page) })
 	}
 }
 
@@ -65,35 +69,11 @@ func TestFollowPageWithKerberos(t *testing.T) {
 		"/etc/hadoop/conf", value("$HADOOP_CONF_DIR"),
 		"/etc/hive/conf", value("$HIVE_CONF_DIR"),
 	)
-	withKerberos.follow(t, term)
+	term.playOnDemo(t, "docs/clusters/yarn-and-kerberos.md")
 }
 
 // useDemo points a terminal to the programs and servers of the demo. It gets an empty home folder for weft's state.
 func useDemo(t *testing.T, term *terminal) {
 	term.must(t, `export PATH=$PWD/bin:$WEFT_DEVCLUSTER:$PATH HOME='`+t.TempDir()+`' SHOP_PASSWORD=`+password+` PG_PASSWORD=`+password)
 	term.must(t, `umask 022 && eval "$(devcluster env)"`)
-}
-
-// sameRows compares the rows that two commands print below their headers, in any order.
-func sameRows(t *testing.T, term *terminal, source, target string) {
-	t.Helper()
-	rows := func(command string) []string {
-		var rows []string
-		for line := range strings.Lines(term.must(t, command)) {
-			rows = append(rows, strings.Join(strings.Fields(line), " "))
-		}
-		if len(rows) < 2 {
-			t.Fatalf("%s: no rows", command)
-		}
-		return slices.Sorted(slices.Values(rows[1:]))
-	}
-	want, got := rows(source), rows(target)
-	if len(got) != len(want) {
-		t.Errorf("the target has %d rows, want %d", len(got), len(want))
-	}
-	for i := range min(len(got), len(want)) {
-		if got[i] != want[i] {
-			t.Fatalf("the target has %q, want %q", got[i], want[i])
-		}
-	}
 }

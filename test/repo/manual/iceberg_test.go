@@ -15,5 +15,5 @@ func TestFollowPageWithIceberg(t *testing.T) {
 	}
 	t.Cleanup(func() { catalogue.Close() })
 	term := openShop(t, startSource(t), "http://catalog:8181", catalogue.URL)
-	term.followAll(t, readPage(t, "docs/how-to/iceberg.md").steps(t), nil)
+	term.play(t, "docs/systems/iceberg.md")
 }

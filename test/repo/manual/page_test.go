@@ -43,16 +43,18 @@ type block struct {
 // pagePaths lists all pages of the manual.
 func pagePaths(t *testing.T) []string {
 	t.Helper()
-	var paths []string
-	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "docs/*/*/*.md", "plugins/*/README.md", "plugins/internal/*/README.md"} {
+	return pagesIn(t, "*.md", "docs/*.md", "docs/*/*.md")
+}
+
+// pagesIn lists the pages that match some patterns, as paths from the root.
+func pagesIn(t *testing.T, patterns ...string) (paths []string) {
+	t.Helper()
+	for _, pattern := range patterns {
 		found, err := fs.Glob(os.DirFS(root), pattern)
-		if err != nil {
-			t.Fatal(err)
+		if err != nil || len(found) == 0 {
+			t.Fatalf("no page matches %s: %v", pattern, err)
 		}
 		paths = append(paths, found...)
-	}
-	if len(paths) < 40 {
-		t.Fatalf("only %d pages found", len(paths))
 	}
 	return paths
 }

@@ -5,5 +5,5 @@ package manual
 import "testing"
 
 func TestFollowPageWithPaimon(t *testing.T) {
-	openShop(t, startSource(t)).followAll(t, readPage(t, "docs/how-to/paimon.md").steps(t), nil)
+	openShop(t, startSource(t)).play(t, "docs/systems/paimon.md")
 }

@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -47,7 +46,9 @@ func openTerminal(t *testing.T, env ...string) *terminal {
 		keys.Close()
 		cmd.Wait()
 	})
-	return &terminal{dir: t.TempDir(), keys: keys, codes: bufio.NewReader(codes), hosts: strings.NewReplacer()}
+	term := &terminal{dir: t.TempDir(), keys: keys, codes: bufio.NewReader(codes), hosts: strings.NewReplacer()}
+	term.must(t, awaitStatus)
+	return term
 }
 
 // paste runs a command, and returns its standard output and error, and its exit code.
@@ -98,24 +99,6 @@ func (term *terminal) follow(t *testing.T, s step) {
 	}
 	if mustFail := failure.MatchString(shown); mustFail != (code != 0) {
 		t.Fatalf("exit code %d", code)
-	}
-}
-
-// followAll runs steps in their order. Each command of before runs once, before the first step that contains its key.
-func (term *terminal) followAll(t *testing.T, steps []step, before map[string]string) {
-	t.Helper()
-	var done []string
-	for _, s := range steps {
-		for key, command := range before {
-			if strings.Contains(s.command, key) && !slices.Contains(done, key) {
-				term.must(t, command)
-				done = append(done, key)
-			}
-		}
-		term.follow(t, s)
-	}
-	if len(done) != len(before) {
-		t.Errorf("of %q, the page has only %q", before, done)
 	}
 }
 
