@@ -55,6 +55,8 @@ func (n *Numbering) place(number int64) string {
 	return fmt.Sprintf("%s, %s %d", strings.TrimPrefix(n.Name, "file://"), n.Unit, number)
 }
 
+// uncountedPlace names a row although the earlier part of its file was not counted. For "line 7 after byte 5000", a user gets
+// that line with tail -c +5001 FILE | sed -n 7p.
 func (n *Numbering) uncountedPlace(number int64) string {
 	if n.From == 0 {
 		return n.place(number)

@@ -2,7 +2,8 @@ package sqlwrite
 
 import "context"
 
-// Bisection finds the rows of a batch that the server refuses.
+// Bisection finds the rows of a batch that the server refuses. Each such row costs further statements, so
+// --skip-existing leaves out many duplicates faster than an error limit does.
 type Bisection struct {
 	// Insert sends rows [from, to) in one statement. An error leaves the
 	// transaction as it was before the call.

@@ -9,7 +9,7 @@ import (
 // Kind says which guard asks.
 type Kind string
 
-// The kinds of questions about runs and targets. docs/reference/accept.md describes each, and job.Spec.Accepting turns an answer into the flag of its guard.
+// The kinds of questions about runs and targets. runKinds has the answers to each, and job.Spec.Accepting turns an answer into the flag of its guard.
 const (
 	MassDelete       Kind = "mass-delete"
 	MissingPartition Kind = "missing-partition"
