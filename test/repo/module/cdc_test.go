@@ -86,7 +86,7 @@ func TestOwnLogIsSynced(t *testing.T) {
 }
 
 func TestGuideShowsThisLog(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/internals/cdc-guide.md")
+	page, err := os.ReadFile("../../../docs/internals/plugin-guide.md")
 	if err != nil {
 		t.Fatal(err)
 	}
