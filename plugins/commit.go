@@ -141,7 +141,8 @@ type Leftover struct {
 
 // ReplacedDiscarder is a writer whose sync moves the old files aside.
 type ReplacedDiscarder interface {
-	// DiscardReplaced removes those that a commit has replaced, unless somebody may need them.
+	// DiscardReplaced removes those that a commit has replaced, unless somebody may need them. ops is the commit
+	// plan, which has been applied. An error is only a warning, and weft clean tries again.
 	DiscardReplaced(ctx context.Context, ops []Op) error
 }
 

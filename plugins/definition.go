@@ -180,6 +180,7 @@ type ForeignKey struct {
 // Definer is a reader that can tell the Definition of its source. It is called after Describe, with Setup.Columns, and
 // only if the writer is a TableCreator that may create. It returns nil if there is none, as for a query.
 type Definer interface {
+	// Define returns the key, the indexes, the defaults and the comments of the source. It changes nothing.
 	Define(ctx context.Context) (*Definition, error)
 }
 

@@ -59,14 +59,15 @@ type Exporter interface {
 // none. A job of FlinkX or DataX then gets as many columns as its writer takes.
 var ErrNoRows = errors.New("no file has a row")
 
-// SchemalessReader is a reader that may deliver any columns, such as the fields of documents.
+// SchemalessReader is a reader that may deliver any columns, such as the fields of documents. A comparison can then ask it,
+// in Setup.Columns, for the columns that the other side has.
 type SchemalessReader interface {
 	// HasNoSchema reports whether the job leaves the columns open. It does no I/O.
 	HasNoSchema() bool
 }
 
-// WorkbookReader is the reader of files that may be workbooks.
+// WorkbookReader is a reader of files that may be workbooks, whose sheets a user can choose as tables.
 type WorkbookReader interface {
-	// Sheets returns the names of the sheets.
+	// Sheets returns the names of the sheets, in the order of the workbook. It is called on a reader that is not open.
 	Sheets(context.Context) ([]string, error)
 }

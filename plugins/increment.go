@@ -84,6 +84,7 @@ type IncrementalReader interface {
 	// Grows identifies what is read incrementally, such as tables and a column. Each name has its own
 	// stored location. It is empty if the job is not incremental. It does no I/O.
 	Grows() string
+	// Until returns the highest value that the source has now, as a text that the reader accepts in Setup.StartLocation.
 	Until(ctx context.Context) (location string, ok bool, err error)
 }
 
@@ -91,7 +92,7 @@ type IncrementalReader interface {
 // as one for each region, and keep a position for each of them.
 type IncrementComparer interface {
 	IncrementalReader
-	// Stream does no I/O.
+	// Stream describes which rows the settings select. It is stored with the position, and does no I/O.
 	Stream() Stream
 	// Relate compares the rows that this reader and earlier runs select between two locations. An empty
 	// from is the beginning. With an empty until it compares only the settings, for all rows, without
@@ -99,14 +100,14 @@ type IncrementComparer interface {
 	Relate(ctx context.Context, earlier Stream, from, until string) (Relation, error)
 }
 
-// ConditionWidener is a IncrementComparer that can summarize conditions. A position then knows which rows its old
+// ConditionWidener is an IncrementComparer that can summarize conditions. A position then knows which rows its old
 // runs may have read, without an entry for each of them.
 type ConditionWidener interface {
 	// Widen returns a stream that has all rows of a and b, and maybe more. It does no I/O.
 	Widen(a, b Stream) Stream
 }
 
-// RangeReader is a IncrementComparer that can read a range of its column, for a back-fill or to load a window
+// RangeReader is an IncrementComparer that can read a range of its column, for a back-fill or to load a window
 // again. It obeys Setup.Until.
 type RangeReader interface {
 	// Locate converts a value, written like the job's start, to the location that has this value in
@@ -119,7 +120,9 @@ type RangeReader interface {
 	Compare(a, b Stream) Relation
 }
 
-// IncrementKindReporter is an incremental reader that knows the kind of its increasing column, after Until.
+// IncrementKindReporter is an incremental reader that knows the kind of its increasing column, after Until. The engine
+// stores that kind with the position, and refuses a later run if it has changed.
 type IncrementKindReporter interface {
+	// IncrementKind returns the kind of that column.
 	IncrementKind() Kind
 }

@@ -29,8 +29,9 @@ type SourceKeyUser interface {
 	NeedsSourceKey() bool
 }
 
-// DeleteMarker is a writer that may mark deleted rows in a column.
+// DeleteMarker is a writer that may mark deleted rows in a column. The engine refuses a source that has a column of that
+// name, because its values would be taken for marks.
 type DeleteMarker interface {
-	// MarkColumn returns that column, or "".
+	// MarkColumn returns the name of that column, or "" if the settings mark no rows.
 	MarkColumn() string
 }

@@ -20,5 +20,6 @@ type Pauser interface {
 // UnitSizer is a writer that reports the size of the current unit, in bytes of the target. The
 // engine uses it to decide when to seal. For other writers it uses the bytes read.
 type UnitSizer interface {
+	// UnitBytes returns the size of the rows that were written since the last Seal. It is called often, so it must be cheap.
 	UnitBytes() int64
 }

@@ -190,8 +190,8 @@ type OlderConfig interface {
 	UseOlderRules()
 }
 
-// PreviewConfig has settings that could change a server, such as SQL statements.
+// PreviewConfig is a Config with settings that could change a server, such as SQL statements. A preview must change nothing.
 type PreviewConfig interface {
-	// LimitToPreview makes the validated settings read-only, or refuses them.
+	// LimitToPreview makes the validated settings read-only, or refuses them. limit is the time that the preview has.
 	LimitToPreview(limit time.Duration) error
 }

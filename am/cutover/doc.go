@@ -1,5 +1,5 @@
 // Package cutover turns a mirror into the database of an application. The user stops the writers of the source; weft never
-// does that. docs/design/0016-cutover.md has the reasons for this order:
+// does that. These are its steps:
 //
 //	announce   other syncs of the job wait from now on                        round.go
 //	catch up   a last sync, with the whole schema                             steps.go
@@ -16,4 +16,21 @@
 //
 // Before the mark, a kill changes nothing that a sync would not change, and the follower goes on. After the mark, the same
 // command continues behind it. It then writes no row, because the application may have started.
+//
+// # Reasons
+//
+// Other syncs wait for a lock of the cut-over's session. So after a kill or a refusal, the follower goes on by itself. A
+// pooler in transaction mode would hand that lock to another program, and is refused.
+//
+// The cut-over waits for the follower to end its round, because both share one slot of the log. After 30 seconds it takes
+// the tables anyway, because a dead machine can keep its session for hours.
+//
+// The application gets its rights only after the mark, because a sync would undo a row that it wrote earlier. A data-only
+// move suspends all triggers, because the application gives them other names in each system.
+//
+// Only a new run may take a closed mirror over. A follower and a resumed run keep --take-over, but they have got that
+// permission before the cut-over.
+//
+// The way back stores positions without plans, because planning a thousand tables would add to the downtime. After a kill,
+// the first sync back compares, because the application may have written before the position was taken.
 package cutover

@@ -149,6 +149,8 @@ func (c *call) checkPassword() error {
 	return c.redirect(back)
 }
 
+// setSession sends the cookie of a login. It is SameSite=Lax, because people share links to pages in chats. That is safe,
+// because GET changes nothing.
 func (c *call) setSession(secret string, life time.Duration) {
 	http.SetCookie(c.w, &http.Cookie{Name: c.team.cookie, Value: secret, Path: "/", MaxAge: int(life / time.Second),
 		Secure: true, HttpOnly: true, SameSite: http.SameSiteLaxMode})

@@ -15,4 +15,19 @@
 //	scan.go     finds suspects; sums.go lets the servers skip the equal ranges
 //	check.go    finds the true differences among them; watch.go has what the stream tells it
 //	repair.go   reports and repairs them
+//
+// # Reasons
+//
+// A suspect that the stream has written is checked once more, because that change may be older than the drift. A change
+// during a later check brings the whole row. So a row that never rests is accepted, and cannot hold up a pass.
+//
+// A server may log a commit before it shows it, as while it waits for a standby. Waiting for all open transactions
+// excludes that, but may take hours. So only a difference that a first check has confirmed waits for them.
+//
+// The ranges between any sequence of bounds cover all keys, also under another collation. So the bounds of the source find
+// the extra rows of the target.
+//
+// An extra row is looked up in the source by its key. If the target has rounded that key, a right row would look extra and
+// be deleted. So such a table gets an ordinary comparison. That comparison also decides about mass deletes, dirty rows and
+// the order of foreign keys.
 package auditor

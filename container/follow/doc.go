@@ -15,4 +15,14 @@
 //	f := follow.New(follow.Options{...})
 //	err := f.Run(ctx)
 //	state := f.State()
+//
+// # Reasons
+//
+// One session writes all rows, because two could not commit a transaction of the source together.
+//
+// The changes since a failover commit in one transaction. Only the end of the log proves that the new primary has lost
+// nothing.
+//
+// All records of a topic up to one of its ends count as one transaction. Offsets have no order between two ends, and a
+// later record can show a truncate or a gap.
 package follow

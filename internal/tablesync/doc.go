@@ -16,4 +16,22 @@
 // The stream of a sync by log keeps its place in a StreamCursor. This package also applies its changes to keyed stores.
 //
 // A copy passes through here too, because it leaves a record by which a later sync accepts its rows.
+//
+// # Reasons
+//
+// A new source is judged by a sample of hashed rows in the record, because files and Hive cannot look a row up, and each
+// target spells values in its own way. A shared ancestor of two servers is no proof, because a shard or a staging server
+// is often a clone. Only a running replication counts.
+//
+// A copy keeps its record in the run folder if it has not created its target. A hidden file beside an export would reach
+// the receiver of that export.
+//
+// Checksums of key ranges are taken before the run claims its target, because the plan needs their result. So a table with
+// another unfinished run, or with the position of a follower, is read whole.
+//
+// The position of a sync by log may pass a dirty row, if the record keeps its key. A later run looks that key up in the
+// source, so it needs no old log.
+//
+// A comparison reads rows that are newer than its position. If a failover lost them, no later change would remove them. So
+// a run takes the end of the log once more when it has succeeded, and a new primary must have that too.
 package tablesync

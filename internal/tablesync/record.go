@@ -49,10 +49,12 @@ type record struct {
 	// must not make the same deletes look small to the next one.
 	OldRows int64 `json:"old_rows,omitempty"`
 	// AllowsMassDeletes says that the user has lifted the guard for good; see permission.go.
+	// weft 0.5.0 drops it when it stores the record.
 	AllowsMassDeletes bool `json:"mass_deletes,omitempty"`
 	// MarkColumns are those in which rows may be marked as deleted.
 	MarkColumns []string `json:"marks,omitempty"`
 	// KeepsDeleted says that a sync has ignored deletes, and that none has applied them since.
+	// weft 0.7.0 drops it. In its records, the Deviation "soft deletes" without MarkColumns says the same.
 	KeepsDeleted bool `json:"keeps_deleted,omitempty"`
 	// Archive says whether a sync by a column needs an answer before it deletes a row; see archive.go.
 	Archive string `json:"archive,omitempty"`

@@ -25,6 +25,8 @@ var (
 	_ plugins.Exporter = (*Reader)(nil)
 )
 
+// encryptedPrefix begins a split or a position that is encrypted with the key of the run, because it has values of a
+// hidden column.
 const encryptedPrefix = "sealed:"
 
 // IsEncrypted reports whether a position is encrypted, and so means nothing to people.

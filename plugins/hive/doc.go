@@ -18,4 +18,21 @@
 //
 // With "commit": "switch", gather fills a new folder for each partition. One change of the locations
 // in the metastore then takes the place of uncount, publish and register.
+//
+// # Reasons
+//
+// After a change of a type, weft rewrites the old files and does not leave it to the readers to convert them. Engines
+// differ in that conversion: some fail, and some shift times. These are files that the run does not overwrite, so weft
+// reads each copy back before it replaces anything.
+//
+// A sync by log needs no join. The changed rows are one split, and the previous rows are further splits from which each
+// slot drops the changed keys. So no row is sorted or moved between slots.
+//
+// Each run into a transactional table has a checkpoint table of its own. A shared one would need grants between users, and
+// runs would wait for each other's locks. Dropping the staging table would not stop an earlier statement, because Hive
+// takes no lock on an external table. A temporary table of Hive 3 has no partitions, so the staged files hold the dynamic
+// keys. A table that is not transactional cannot take this way, because its rows would be visible before the checkpoint is
+// committed.
+//
+// Such a run without rows uses TRUNCATE, because in Hive 3.1 an INSERT OVERWRITE without rows can keep the old rows.
 package hive

@@ -18,8 +18,9 @@ type layout struct {
 	// Columns are the table's names for the columns of the partition. The table's other columns are NULL.
 	Columns []string `json:"columns"`
 	// Stored are the partition's own names and types of Columns, for lines and exports.
-	Stored  []metastore.Column `json:"stored,omitempty"`
-	Reading reading            `json:"reading,omitzero"`
+	Stored []metastore.Column `json:"stored,omitempty"`
+	// Reading is missing in a split of weft 0.2.0, which keeps weft's own conversions in place of Hive's.
+	Reading reading `json:"reading,omitzero"`
 }
 
 // reading has the settings that only the reader needs.

@@ -5,4 +5,14 @@
 // whose id follows from the run. So a commit can be repeated, and is exactly-once.
 //
 // A sync compares the files of the run with those of the table. It commits only the rows that differ, with position deletes.
+//
+// # Reasons
+//
+// Iceberg cannot look a row up, so a slot of a sync compares a whole unit with the old files. Units follow the order of
+// the key, so each meets the bounds of few files. The slot leaves bitmaps of the old rows that it has found, and the
+// master deletes the others.
+//
+// Iceberg refuses a compaction whose files have got position deletes, and lets it pass after equality deletes. But
+// PyIceberg cannot read those, and weft cannot see that a compaction runs. So the table asks for them with a property. A
+// sync that only deletes also adds an empty data file, because Spark would otherwise drop its deletes.
 package iceberg

@@ -40,6 +40,8 @@ func (l *binlog) logsReplicated() bool {
 	return l.variables["log_slave_updates"] == "ON" || l.variables["log_replica_updates"] == "ON"
 }
 
+// unloggedPrefix and gtid_slave_pos end the name of a MariaDB without log_slave_updates, unless that position is empty.
+// The names of weft 0.8.0 lack them.
 const unloggedPrefix = "/unlogged="
 
 // unloggedMark names the last transactions that MariaDB has replicated without logging them; "" if there are none.

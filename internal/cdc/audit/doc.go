@@ -9,5 +9,12 @@
 // A pass that leaves no difference proves the table as of Pass.Started. A table that cannot be read in ranges takes its
 // turn for an ordinary comparison instead.
 //
-// Package container/auditor does the work, and docs/design/0015-audit.md has the reasons.
+// Package container/auditor does the work.
+//
+// # Reasons
+//
+// A pass takes 90 % of its period, so that a nightly run completes a pass of seven days in its seventh night.
+//
+// The record counts all drift, and each receiver of notices remembers the count that it knows. So a kill between a repair
+// and its notice loses nothing.
 package audit

@@ -22,4 +22,15 @@
 //	unchanged.go     the values that a change of a topic leaves out
 //	facts.go         which changes of a table are gaps in a history
 //	ddl.go           how a plugin proves such a change harmless
+//
+// # Reasons
+//
+// A value that a topic leaves out is filled in before the writer, from an earlier change or from the target. An UPDATE of
+// the other columns would not work in a target that writes whole rows, nor after a change of the key.
+//
+// A new type in a topic leads to an ordinary rebuild, whose reader delivers the rows of the target and the new changes. So
+// no writer needs an ALTER that converts values.
+//
+// PostgreSQL logs no statements, and its catalog does not show which column a logged name has meant. So a sync takes only
+// the keys from the changes around an ALTER.
 package changelog

@@ -37,6 +37,7 @@ type Plan struct {
 	// MayHaveVersions says that the source is a table that does not declare the key of the upsert as unique.
 	MayHaveVersions bool `json:"versions,omitempty"`
 	// UndeclaredKey is that key. weft 0.8.0 has not stored it.
+	// A plan without it always respects later days.
 	UndeclaredKey *UpsertKey `json:"undeclared_key,omitempty"`
 	// HidesPosition says that a transform hides the increasing column, so that its locations must not be shown.
 	HidesPosition bool `json:"hides_position,omitempty"`
@@ -44,7 +45,9 @@ type Plan struct {
 	Definition *plugins.Definition `json:"definition,omitempty"`
 	// SourceDigest tells whether the columns or keys of the source have changed since. It is empty if nothing can tell that.
 	SourceDigest string `json:"source_digest,omitempty"`
-	// ToolSessions is that of plugins.Setup. A plan of a FlinkX or DataX job without it has the older rules.
+	// ToolSessions is that of plugins.Setup. A plan of a FlinkX or DataX job without it has the rules of weft 0.2.0.
+	// Those are sessions in UTC, the older conversions and the older defaults of text files. They do not cover the elements of
+	// nested values in text files, nor what the plugins for HBase, Elasticsearch and streams make of a value.
 	ToolSessions bool `json:"tool_sessions,omitempty"`
 	// HashesDigits is set in each plan after weft 0.4.0. It is the opposite of plugins.Setup.HashesDoubles.
 	HashesDigits bool `json:"hashes_digits,omitempty"`

@@ -5,4 +5,9 @@
 // shortcut: where the source has all rows, any other change builds the table anew.
 //
 // Make is the planner. Package sqlddl calls it for SQL databases, and Driver for the other targets.
+//
+// # Reasons
+//
+// A rebuild alters an empty table, in which any column can get any type. PostgreSQL empties the table itself within a
+// transaction, and MySQL alters an empty copy. A new CREATE TABLE would lose all that weft does not know of.
 package schemachange

@@ -22,4 +22,11 @@
 //	defer server.Close()
 //	err = server.Exec(ctx, "CREATE TABLE t (id int PRIMARY KEY)")
 //	url := server.URL() // log in as tds.User with tds.Password
+//
+// # What no test shows
+//
+// The server only imitates the catalog, the error numbers and the permissions. It shows no locks, query plans or speed. It
+// has no masks, permissions on columns, INCLUDE, json, vector or triggers, and no temporal, partitioned or columnstore
+// tables. It cannot show what refreshing a view does. It lacks NTLM, Active Directory, availability groups, Azure SQL and
+// TLS below 1.2.
 package tds

@@ -30,4 +30,13 @@
 //	user, err := server.NewUser(ctx)
 //	err = server.Exec(ctx, user, "CREATE TABLE t (id NUMBER PRIMARY KEY)")
 //	url := server.URL() // log in as user with tns.Password
+//
+// # What no test shows
+//
+// No Oracle has checked the dictionary views, the error numbers, query plans or speed. The server lacks the protocols of
+// Oracle 11 and of 21 and later, the redirects of a SCAN listener, and client certificates.
+//
+// It has no index-organized or external tables, invisible columns, UROWID, nanoseconds or named time zones. Partitions,
+// compression, and bitmap and reverse-key indexes exist only in its dictionary. It has no redaction, encryption, auditing,
+// flashback archives, materialized view logs, grants on columns, or views on a rebuilt table.
 package tns

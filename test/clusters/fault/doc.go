@@ -6,4 +6,11 @@
 // The moments of the faults are random. A test logs its seed, and WEFT_SEED=n repeats it:
 //
 //	WEFT_SEED=42 go test -tags long ./test/clusters/fault -run KilledContainers -v
+//
+// # Testbeds
+//
+// Each test has the servers of one testbed for itself, and tests on different testbeds run at the same time. singleCluster
+// has one server of each kind and two NodeManagers. haCluster has two NameNodes and two ResourceManagers, which fail over
+// only when a test says so. secured adds Kerberos, and noCluster has only MariaDB. A new test takes the testbed that has
+// less to do; go test -v says how long each test has had its testbed.
 package fault
