@@ -20,6 +20,9 @@ import (
 // anyValue is the value of a variable for which the page has none. It is valid as a name, a number and a date.
 const anyValue = "20260301"
 
+// siteOfGuide has the connections that the guide saves, so that the job of a page may name them.
+const siteOfGuide = `{"connections": {"shop": {"url": "mysql://etl@db1/shop"}, "dwh": {"url": "postgresql://etl@pg1/reports"}}}`
+
 var (
 	shellLanguages = []string{"console", "sh", "bash"}
 	otherLanguages = []string{"", "text", "go", "python", "sql", "xml", "properties", "mermaid"}
@@ -82,7 +85,7 @@ type checker struct {
 
 func newChecker(t *testing.T, p page) *checker {
 	c := &checker{weft: program.Path(t), dir: t.TempDir(), params: map[string]string{}}
-	if err := os.WriteFile(filepath.Join(c.dir, "weft-site.json"), []byte("{}"), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(c.dir, "weft-site.json"), []byte(siteOfGuide), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if name, isSystem := strings.CutPrefix(p.path, "docs/systems/"); isSystem && name != "object-stores.md" {

@@ -1,0 +1,2 @@
+## last
+weft diff customers.csv sqlite:crm.db/mirror --key id

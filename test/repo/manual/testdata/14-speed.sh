@@ -1,0 +1,2 @@
+## last
+weft diff shop/orders ./orders --key id
