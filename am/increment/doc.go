@@ -1,6 +1,6 @@
 // Package increment decides which rows the next run of an incremental job reads. No row may be moved twice,
 // and none may be skipped. Where that cannot be shown, it refuses the run with plugins.ReasonPosition and
-// names the command that decides. docs/how-to/incremental-load.md has the rules for users.
+// names the command that decides. docs/guide/08-increments-and-days.md has what users need.
 //
 // The rules are frozen. Several of them guess from names, and stay because jobs rely on them. A new feature
 // must not add a guess: it uses positionName, or refuses.

@@ -18,6 +18,12 @@ import (
 // An upsert looks back for the rows that its position has passed. It writes only those that are new or changed in the
 // source, because the owner of the target may have erased or edited the others. So each plan takes the digests of the rows
 // that the next look-back will cover, and the commit stores them with the position (job.KnownRows).
+//
+// If a digest is missing or in doubt, the row is written. That can undo an edit in the target, but it loses no row. It happens
+// once after a position was set, after another job or a failed run has written, and after the key, the transforms or the
+// columns have changed. Above rowdigest.MaxDigests rows, a digest stands for a group, which is written whole.
+//
+// Digests cannot show a row that has changed twice while one run read it, and has its old values and its old time again.
 
 // LookBack describes an upsert that may look back.
 type LookBack struct {

@@ -19,6 +19,16 @@ import (
 
 // The record of the target has the position too; see tablesync.Appends. This file compares the two after the range is
 // chosen. It never changes that range.
+//
+// The comparison can show a restore only if the record went back with the rows. It misses one in these cases:
+//
+//   - The target has no record, as a topic or a single file, or the account may not read it.
+//   - The rows were restored without the record, as one table of an SQL database or of HBase.
+//   - The backup is older than the first stored position, and the target is no SQL database, Hive table or folder.
+//   - Another job has written since the restore, and the target is no SQL database.
+//
+// It misses a lost state folder if the job has another name, positionName or source server, because the key of its
+// position differs then. It also misses one if the target is the new table or folder of a day, and has no ledger.
 
 // ErrUnknownRun is part of the refusal of a run whose state folder lacks a run that the target names.
 var ErrUnknownRun = errors.New("the state folder does not know that run, so it was lost or restored, or it is another one")

@@ -17,6 +17,10 @@ import (
 
 // refuseOwnTable refuses a job that writes into the table that it reads. An overwrite would remove the source, and the next run
 // would read the output of this one.
+//
+// It knows only what the two servers tell this account. So it does not see through functions, triggers, tables on other
+// servers, logical replication, indirect replicas, other members of a cluster, or a view whose definition is hidden. Oracle,
+// SQL Server and file servers are not recognized at a second address. Each table of a job is checked only against its own target.
 func refuseOwnTable(ctx context.Context, o Options, made *Result, writer *abilities.Writer) (err error) {
 	plan := made.Plan
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, plan, o.Log)

@@ -36,6 +36,8 @@ func SizeOf(s job.Setting, splits int) Size {
 		slot := max(perSlotMiB, 6*s.MaxRowBytes>>20)
 		size.ContainerMiB = max(leastMiB, baseMiB+size.SlotsPerContainer*slot)
 	}
+	// The master holds the plan of a commit in memory. By calculation, 1 GiB is enough for 25 TB on an object store, whatever
+	// the size of the units. On HDFS it is enough for 700,000 files of a Hive table, or 1,000,000 files of a folder.
 	if size.MasterMiB == 0 {
 		size.MasterMiB = leastMiB
 	}
