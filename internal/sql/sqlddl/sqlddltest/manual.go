@@ -13,7 +13,7 @@ import (
 )
 
 // page is the manual as seen from the folder of a plugin.
-const page = "../../docs/reference/values.md"
+const page = "../../docs/topics/types.md"
 
 // rows are the source columns of the table, by the text of their first cell.
 var rows = map[string]plugins.Column{

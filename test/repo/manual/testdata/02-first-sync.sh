@@ -1,0 +1,2 @@
+## before: --save
+weft diff orders.csv sqlite:shop.db/orders
