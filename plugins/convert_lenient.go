@@ -13,7 +13,8 @@ import "strings"
 // Sources: FlinkX 1.10 HdfsTextOutputFormat, JdbcOutputFormat, PostgresqlTypeConverter,
 // DateUtil; DataX HdfsHelper, UnstructuredStorageWriterUtil, CommonRdbmsWriter and the
 // classes Column; Connector/J 5.1 and what MySQL, MariaDB and PostgreSQL make of its
-// parameters. What of this loses or shifts data is not done; docs/reference/values.md lists it.
+// parameters. Where these lose or shift data, weft does not follow them;
+// docs/reference/differences.md lists those cases.
 
 // lenient converts value i of src, which the strict rule refused with p. It appends the
 // result to dst and describes the change. If it refuses the row, it appends nothing and

@@ -10,6 +10,7 @@ import (
 //
 // Each stripe names a time zone, and the zone decides which wall-clock time the gap is. A stripe gets
 // another zone if it has a time in the gap, or a time that daylight saving time skips.
+// In a stripe that has left the gap in this way, pyarrow reads fractions in the last hour of 1969 one second too early.
 
 // gapEnd returns the microsecond at which the gap ends on the clocks of a zone.
 func gapEnd(zone *time.Location) int64 {

@@ -7,4 +7,6 @@
 //
 // A file has no index. A group of rows is therefore a fixed range of bytes: it owns the blocks
 // behind the sync markers that begin in it.
+//
+// Each file is read with its own schema. So an old file does not get the defaults of a newer schema of its table.
 package avrofile

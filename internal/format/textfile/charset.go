@@ -120,7 +120,8 @@ var charsets = sync.OnceValue(func() map[string]Charset {
 	return all
 })
 
-// asInJava returns the character set that Java has for one of x/text.
+// asInJava returns the character set that Java has for one of x/text. EBCDIC stays as x/text has it, so a line ends with the
+// byte 0x25, where Java writes 0x15.
 func asInJava(e encoding.Encoding) encoding.Encoding {
 	others := map[encoding.Encoding]encoding.Encoding{
 		simplifiedchinese.GBK: gbk, simplifiedchinese.GB18030: gb18030, traditionalchinese.Big5: big5,

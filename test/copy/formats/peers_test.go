@@ -138,8 +138,17 @@ func (e exchange) read(t *testing.T, path string) []byte {
 
 var int64Times = settings{"parquet": settings{"timestamps": "int64"}}
 
-// hiveDefaults are the files that weft writes if a job names only the format. docs/reference/file-types.md lists the faults of old
-// releases for which types are left out.
+// hiveDefaults are the files that weft writes if a job names only the format. It leaves out the values that meet these faults of
+// old releases:
+//
+//   - Hive 1 and 2 know only the Julian calendar before 1582-10-15, and show such dates up to 10 days off.
+//   - Hive 2.1 and 2.3 read a TIMESTAMP of ORC one second too early if it is before 1970 and has a fraction below one
+//     millisecond. Later releases need the form that weft writes.
+//   - Hive 1.2 shows NULL for 0 in a type such as DECIMAL(2,2), and cannot read a TIMESTAMP inside a nested type of Parquet.
+//   - Outside UTC, Hive 3.1 misses rows through a Bloom filter on a TIMESTAMP, also in its own files.
+//   - With hive.optimize.index.filter, conditions on Parquet miss rows: for CHAR before Hive 4, for NaN in Hive 1 and 2, and
+//     for a text that ends in white space in Hive 1.2. Hive 1.2 also fails for TINYINT, SMALLINT and FLOAT, and for a
+//     TIMESTAMP of ORC in a row group that has only NULLs.
 func hiveDefaults(version cluster.HiveVersion) []exchange {
 	types, inner := primitives, primitives
 	searched := limits{types: primitives} // the values that the release can look up in Parquet
