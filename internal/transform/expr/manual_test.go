@@ -9,7 +9,7 @@ import (
 )
 
 func manual(t *testing.T) string {
-	page, err := os.ReadFile("../../../docs/reference/expressions.md")
+	page, err := os.ReadFile("../../../docs/topics/expressions.md")
 	if err != nil {
 		t.Fatal(err)
 	}

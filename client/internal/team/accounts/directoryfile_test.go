@@ -9,7 +9,7 @@ import (
 )
 
 func TestExampleOfTheManualLoads(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/reference/team-server.md")
+	page, err := os.ReadFile("../../../../docs/guide/15-browser-and-team-server.md")
 	if err != nil {
 		t.Fatal(err)
 	}

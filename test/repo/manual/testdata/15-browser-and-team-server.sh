@@ -1,0 +1,2 @@
+## last
+weft schedule jobs | grep orders.json
