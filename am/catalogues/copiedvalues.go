@@ -21,6 +21,8 @@ import (
 // Applications copy values into other columns: the name of a customer into the shipping name of an order, or an address into a
 // tsvector. No catalog shows that. So the texts of each table of an SQL database are compared with the hidden ones, once: in
 // the first run of a job, when the table appears, and when the job changes what it hides.
+//
+// The search reads a sample. It misses values that are encoded or cut, that are in only a few rows, or that are copied later.
 
 const (
 	// sampledRows limits what is read of each table for its shown columns.

@@ -16,6 +16,7 @@ import (
 
 // RefuseLeaks refuses a job if the values of a column that it masks or drops would reach the target by another way.
 // tables are the jobs of all its tables. If the catalogue cannot be read, it warns.
+// It cannot look into the views of Hive, or into a view of MySQL if the account lacks SHOW VIEW.
 func RefuseLeaks(ctx context.Context, o Options, tables []*job.Spec) error {
 	_, err := searchLeaks(ctx, o, tables)
 	return err

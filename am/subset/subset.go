@@ -5,6 +5,9 @@
 //
 // The search reads only keys. It follows values, and not paths, so cycles need no rule of their own. The conditions list
 // the keys that it has found. A run stores them with its tables, so all tables and each resume have the same rows.
+//
+// Only declared foreign keys are followed. In SQLite, a child whose key differs in case from the key of its parent is found
+// only if the child's column has COLLATE NOCASE too.
 package subset
 
 import (

@@ -15,6 +15,7 @@ import (
 // In most collations of MySQL, the key Müller is equal to MULLER. A foreign key may have either spelling, so both need equal
 // pseudonyms. A text therefore loses what its collation ignores before it is masked. The tables below only join letters that the
 // server takes for equal, so unique columns stay unique.
+// Keys that differ in ß and ss, or that only the collation of a language takes for equal, get different pseudonyms.
 
 // accentless matches the collations of Unicode that ignore all accents. Those of a language keep some apart.
 var accentless = lazyregexp.New(`^(utf8|ucs2|utf16|utf32)(mb[34])?_(general|unicode|unicode_520|0900_ai|uca1400_ai)_ci$`)

@@ -17,6 +17,9 @@ import (
 )
 
 // directorySettings is the content of the file of --ldap.
+//
+// Without BindDN the search is anonymous. UserFilter must match exactly one entry, and should leave out locked accounts.
+// GroupFilter takes {dn} and {user}. Its default finds only the direct members of a group.
 type directorySettings struct {
 	URL              string            `json:"url"`
 	CAFile           string            `json:"caFile"`
