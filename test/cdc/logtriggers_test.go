@@ -38,7 +38,7 @@ func activeTriggers(d *dbrig.Database) string {
 // resumeByHand runs what the manual's query for the system prints.
 func resumeByHand(d *dbrig.Database) {
 	d.T.Helper()
-	page := string(dbrig.Must(os.ReadFile("../../docs/reference/sync.md"))(d.T))
+	page := string(dbrig.Must(os.ReadFile("../../docs/guide/11-migrate-a-database.md"))(d.T))
 	_, query, _ := strings.Cut(page, map[string]string{"mysql": "-- MySQL, MariaDB: resume.sql\n", "postgresql": "-- PostgreSQL: resume.sql\n"}[d.Plugin])
 	query, _, _ = strings.Cut(query, ";\n```")
 	script := strings.Join(d.Rows(query), "")
