@@ -28,6 +28,8 @@ func (s *source) namesTables(plugin string) bool { return s.Name != plugin && s.
 // anyFiles is the name of each source of files.
 const anyFiles = "files"
 
+// isSameAs reports whether two sources are the same tables. It cannot tell two servers apart that answer at one address,
+// as two tunnels on one port do.
 func (s *source) isSameAs(other *source) bool { return s.IsSameAs(&other.SourceTables) }
 
 // readsTables is false for files and for a query.

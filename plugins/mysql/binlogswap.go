@@ -107,7 +107,8 @@ func (w *rangeReader) addDroppedTrigger(database string, s sqltext.Tokens) {
 	}
 }
 
-// swap reports whether the names of RENAME TABLE put a shadow table in the place of its original.
+// swap reports whether the names of RENAME TABLE put a shadow table in the place of its original. It trusts
+// pt-online-schema-change and gh-ost to have copied each row, because only a comparison could check that.
 func (w *rangeReader) swap(origin statementOrigin, names []sqlconn.Table) bool {
 	if len(names) != 4 || names[0] != names[3] || names[0].Schema != names[2].Schema || w.log.tables[names[0]] == nil {
 		return false

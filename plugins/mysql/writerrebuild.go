@@ -15,7 +15,8 @@ import (
 )
 
 // A table is built anew as a copy, which one RENAME puts in its place. Views and privileges know a table by its name, so
-// they stay. Triggers and foreign keys would follow the old table.
+// they stay. Triggers and foreign keys would follow the old table. What the user writes into their own columns while the
+// copy is filled stays in the old table, and is lost.
 
 var rebuilder = &sqldb.Rebuilder{Run: rebuild, FindLoss: findLoss, KeyText: keyDigest}
 

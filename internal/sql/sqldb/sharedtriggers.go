@@ -33,7 +33,7 @@ type readerMaker interface {
 var ErrIgnoresRules = errors.New("weft writes with COPY, which ignores rules")
 
 // cutoverHint says how suspended triggers come back.
-const cutoverHint = "weft cutover brings them back. To move by hand, see \"Triggers\" in docs/reference/sync.md"
+const cutoverHint = "weft cutover brings them back. To move by hand, see \"Suspended triggers\" in docs/guide/11-migrate-a-database.md"
 
 // AreSuspendedByJob is true for a sync, and for a copy that adds to its table. A swap of tables fires no trigger.
 func (tr Triggers) AreSuspendedByJob() bool {

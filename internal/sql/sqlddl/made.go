@@ -99,7 +99,8 @@ func sameJSON(a, b any) bool {
 }
 
 // Describes reports whether a table is still the one that weft has made: most of its columns are there. So it stays
-// weft's through maintenance, an ALTER of the user, and a restore.
+// weft's through maintenance, an ALTER of the user, and a restore. In MySQL and SQLite, nothing tells an ALTER from a table
+// that the user has created anew with most of the old columns, so such a table may count as weft's too.
 func (m *Made) Describes(d Dialect, have *Table) bool {
 	balance := 0
 	for name, made := range m.Types {

@@ -111,7 +111,7 @@ func (sy *Syncer) newMerge(s sqldb.Session) merge {
 	m := merge{difference: sy.difference, syncer: sy, session: s, into: sy.Quoted(sy.Target), staging: sy.Quoted(sy.LoadTable())}
 	for _, c := range m.table.Columns {
 		switch name := sy.System.Quote(c.Name); {
-		case c.Generated:
+		case c.Generated: // no write could repair it, so it is not compared, even if the source has another expression
 		case slices.Contains(sy.migrator.Plan.ComparedKey, c.Name):
 			m.key = append(m.key, name)
 		case slices.ContainsFunc(sy.migrator.Plan.Written, func(written plugins.Column) bool { return written.Name == c.Name }):

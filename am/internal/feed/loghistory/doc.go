@@ -18,4 +18,12 @@
 //	otherwise                           the old run must be resumed, or the table has a gap
 //
 // Capture also compares the position with the record of each target, to notice a restore (targetposition.go).
+//
+// A history has no audit, so it misses what neither the log nor the catalog shows:
+//
+//   - a change with sql_log_bin = 0, and a TRUNCATE or an ALTER that binlog_do_db or binlog_ignore_db keeps out of the log
+//   - a table, or a partition of PostgreSQL, that exists only between two runs
+//   - rows that one transaction of PostgreSQL loads between TRUNCATE, SET UNLOGGED and SET LOGGED
+//
+// A filter sees each change alone. So no row says that an update has moved a row out of the filter.
 package loghistory
