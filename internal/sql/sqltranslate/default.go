@@ -44,6 +44,7 @@ func (t *Table) Default(i int) *plugins.Default {
 	case t.toMySQL() && t.Target.ExactCollation == "": // such a server has no expressions in defaults
 		d.Literal = t.constantOf(source.Expression, to.Kind)
 	case newUUID().MatchString(words) && t.Target.MakesUUIDs && to.Kind == plugins.KindString && (to.Length == 0 || to.Length >= 36):
+		// MySQL makes its UUIDs from the time. They are unique too, but they can be guessed, so they suit no secret token.
 		d.Expression = pick.If(t.toMySQL(), "(uuid())", "gen_random_uuid()")
 	case (words == "random" || words == "rand") && to.Kind == plugins.KindFloat64:
 		d.Expression = pick.If(t.toMySQL(), "(rand())", "random()")
