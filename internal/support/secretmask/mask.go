@@ -95,10 +95,10 @@ func (s *Masker) Text(text string) string {
 	return b.String()
 }
 
-// ownText matches a run id that weft has made, the name of a plugin, the URL of a database, and SQL that weft advises.
+// ownText matches a run id that weft has made, the name of a plugin, the URL of a database, and the SQL and commands that weft advises.
 // A password such as postgres is a part of them by chance. A mask there would break the hint, and tell the password to
 // everybody who knows the word.
-var ownText = lazyregexp.New(madeRunID + `|` + databaseURL + `|\bpostgresql\b|` + advisedSQL)
+var ownText = lazyregexp.New(madeRunID + `|` + databaseURL + `|\bpostgresql\b|\bweft (?:connections|notices) test\b|` + advisedSQL)
 
 // madeRunID is that of a run, or of a round of a follower.
 const madeRunID = `\b[a-z0-9](?:[a-z0-9._-]{0,40}-\d{8}-\d{6}\.\d{3}|[a-z0-9._-]{0,64}\.round-\d+)-[a-z2-7]{8}\b`

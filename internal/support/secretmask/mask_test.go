@@ -94,6 +94,7 @@ func TestWordsOfWeftKeepTheirLetters(t *testing.T) {
 			"weft position set <(weft copy mysql://shop@db1:3306/shop/orders postgresql://etl@shop/dwh/shop.orders --save -); ******"},
 		{"shop", "mysql://etl:shop@db1/x mysql://etl/shop@db1/x https://shop@db1/shop", "mysql://etl:******@db1/x mysql://etl/******@db1/x https://******@db1/******"},
 		{"shop", "'mysql://shop@db1/x?password=shop'", "'mysql://shop@db1/x?password=******'"},
+		{"test", "call weft connections test shop with test", "call weft connections test shop with ******"},
 		{"mysql://db1/hush", "to mysql://db1/hush now", "to ****** now"},
 		{run, "token " + run, "token ******"},
 	} {
