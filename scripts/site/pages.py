@@ -15,11 +15,8 @@ PATTERNS = [
     ".github/*.md",
     "docs/**/*.md",
     "docs/images/*",
-    "plugins/*/*.md",
-    "plugins/internal/*/*.md",
 ]
 INDEX = "docs/README.md"
-INTERNALS = "docs/internals/README.md"
 # LINK matches a link within the repository. Its groups are the text and the path.
 LINK = re.compile(r"\[([^\[\]]*)\]\(([^):#\s]+)(?:#[^)\s]*)?\)")
 
@@ -44,14 +41,12 @@ def new_entries(index: str, text: str, seen: set[str]) -> list[Any]:
 
 def on_config(config: MkDocsConfig) -> None:
     """Give the navigation a section for each heading of the index."""
-    seen = {INDEX, INTERNALS}
+    seen = {INDEX}
     nav: list[Any] = [{"About weft": "README.md"}, {"Contents": INDEX}]
     for section in (ROOT / INDEX).read_text("utf-8").split("\n## ")[1:]:
         title, _, text = section.partition("\n")
         nav.append({title: new_entries(INDEX, text, seen)})
-    internals = new_entries(INTERNALS, (ROOT / INTERNALS).read_text("utf-8"), seen)
-    nav.append({"Internals": [INTERNALS, *internals]})
-    nav.append({"中文": ["docs/README.zh-CN.md", "docs/guide.zh-CN.md"]})
+    nav.append({"中文": "docs/guide.zh-CN.md"})
     config.nav = nav
 
 
@@ -72,7 +67,7 @@ def on_page_markdown(markdown: str, page: Page, files: Files, **_: object) -> st
             return link[0]
         return link[1] if target in link[1] else f"{link[1]} (`{target}`)"
 
-    if page.file.src_uri.startswith(("docs/design/", "docs/internals/", "docs/upgrading.md")):
+    if page.file.src_uri.startswith(("docs/internals/", "docs/upgrading.md")):
         page.meta["search"] = {"boost": 0.1}  # users look for today's behaviour first
     markdown = LINK.sub(name_source_file, markdown)
     lines = []

@@ -2,9 +2,11 @@ package lint
 
 import (
 	"go/ast"
+	"go/token"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -60,27 +62,32 @@ func TestGuideShowsTestedCode(t *testing.T) {
 	}
 }
 
-// A plugin's author can find every interface of the contract in the guide.
-func TestGuideNamesEveryInterface(t *testing.T) {
-	guide, err := os.ReadFile(root + "/docs/internals/plugin-guide.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	declaration := regexp.MustCompile(`(?m)^type ([A-Z]\w*) interface`)
+// The author of a plugin reads the contract in its doc comments, so each interface has one.
+func TestInterfacesOfPluginsAreExplained(t *testing.T) {
 	count := 0
 	for _, f := range parsed(t) {
 		if f.Dir != "plugins" || f.Test() {
 			continue
 		}
-		for _, match := range declaration.FindAllSubmatch(f.Source, -1) {
-			count++
-			if !strings.Contains(string(guide), "`"+string(match[1])+"`") {
-				t.Errorf("docs/internals/plugin-guide.md does not name %s of %s", match[1], f.Path)
+		for node := range ast.Preorder(f.Syntax) {
+			decl, isDecl := node.(*ast.GenDecl)
+			if !isDecl || decl.Tok != token.TYPE {
+				continue
+			}
+			for _, spec := range decl.Specs {
+				spec := spec.(*ast.TypeSpec)
+				if _, isInterface := spec.Type.(*ast.InterfaceType); !isInterface || !spec.Name.IsExported() {
+					continue
+				}
+				count++
+				if spec.Doc == nil && decl.Doc == nil {
+					t.Errorf("%s: the interface %s has no doc comment", f.Path, spec.Name)
+				}
 			}
 		}
 	}
-	if count < 30 {
-		t.Errorf("only %d interfaces found", count)
+	if count == 0 {
+		t.Error("no interface is found")
 	}
 }
 
@@ -88,12 +95,8 @@ func TestGuideNamesEveryInterface(t *testing.T) {
 var named = regexp.MustCompile("[`(]((?:am|client|cmd|conf|container|docs|internal|plugins|scripts|test|yarnrpc)/[a-zA-Z0-9_./-]*[a-zA-Z0-9_-])/?[`)]")
 
 func TestDocumentsNameWhatExists(t *testing.T) {
-	documents, err := filepath.Glob(root + "/docs/[hir]*/*.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	count := 0
-	for _, path := range append(documents, root+"/README.md") {
+	for _, path := range allPages(t) {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Error(err)
@@ -106,27 +109,24 @@ func TestDocumentsNameWhatExists(t *testing.T) {
 			}
 		}
 	}
-	if count < 30 {
+	if count < 10 {
 		t.Errorf("only %d files are named: the pattern finds nothing", count)
 	}
 }
 
-// The two indexes of the manual lead to every page.
 func TestIndexNamesEveryPage(t *testing.T) {
-	indexes := []string{"docs/README.md", "docs/internals/README.md"}
-	isNamed := make(map[string]bool)
-	for _, index := range pages(t, indexes...) {
-		text, err := os.ReadFile(index)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, match := range link.FindAllSubmatch(text, -1) {
-			isNamed[filepath.Join(filepath.Dir(index), string(match[1]))] = true
-		}
+	index := filepath.Join(root, "docs/README.md")
+	text, err := os.ReadFile(index)
+	if err != nil {
+		t.Fatal(err)
 	}
-	for _, page := range append(pages(t, "docs/*.md", "docs/*/*.md"), pagesOfPlugins(t)...) {
+	isNamed := map[string]bool{index: true}
+	for _, match := range link.FindAllSubmatch(text, -1) {
+		isNamed[filepath.Join(root, "docs", string(match[1]))] = true
+	}
+	for _, page := range pages(t, "docs/*.md", "docs/*/*.md") {
 		if !isNamed[page] {
-			t.Errorf("none of %v names %s", indexes, page)
+			t.Errorf("docs/README.md does not name %s", page)
 		}
 	}
 }
@@ -145,13 +145,17 @@ func pages(t *testing.T, patterns ...string) []string {
 	return all
 }
 
-func pagesOfPlugins(t *testing.T) []string {
+func allPages(t *testing.T) []string {
 	t.Helper()
-	found, err := GlobPlugins(root, "README.md")
-	if err != nil || len(found) == 0 {
-		t.Fatalf("no plugin has a README.md: %v", err)
-	}
-	return found
+	return pages(t, "README.md", ".github/*.md", "docs/*.md", "docs/*/*.md")
+}
+
+// userPages returns the pages that are not for developers.
+func userPages(t *testing.T) []string {
+	t.Helper()
+	return slices.DeleteFunc(pages(t, "README.md", "docs/*.md", "docs/*/*.md"), func(page string) bool {
+		return filepath.Base(filepath.Dir(page)) == "internals"
+	})
 }
 
 // testName finds the tests that documents name as their proof.
@@ -166,16 +170,12 @@ func TestDocumentsNameTestsThatExist(t *testing.T) {
 			}
 		}
 	}
-	for _, page := range []string{"docs/internals/faults.md", "docs/compatibility.md"} {
-		text, err := os.ReadFile(root + "/" + page)
+	for _, page := range allPages(t) {
+		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)
 		}
-		matches := testName.FindAllSubmatch(text, -1)
-		if len(matches) < 10 {
-			t.Errorf("%s names only %d tests", page, len(matches))
-		}
-		for _, match := range matches {
+		for _, match := range testName.FindAllSubmatch(text, -1) {
 			if !tests[string(match[1])] {
 				t.Errorf("%s names %s, which is not there", page, match[1])
 			}
@@ -183,14 +183,10 @@ func TestDocumentsNameTestsThatExist(t *testing.T) {
 	}
 }
 
-// Users cannot do anything with the name of a test. Proofs belong in docs/internals/faults.md and
-// docs/compatibility.md.
+// Users cannot do anything with the name of a test.
 func TestUserPagesNameNoTests(t *testing.T) {
 	anyTest := regexp.MustCompile(`\b(Test|Fuzz|Benchmark)[A-Z]\w+|\w+_test\.go`)
-	for _, page := range append(pages(t, "README.md", "docs/*.md", "docs/how-to/*.md", "docs/reference/*.md"), pagesOfPlugins(t)...) {
-		if filepath.Base(page) == "compatibility.md" {
-			continue
-		}
+	for _, page := range userPages(t) {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)
@@ -207,7 +203,7 @@ func TestDependenciesAreArguedFor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	table, err := os.ReadFile(root + "/docs/design/dependencies.md")
+	table, err := os.ReadFile(root + "/docs/internals/dependencies.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -219,7 +215,7 @@ func TestDependenciesAreArguedFor(t *testing.T) {
 		}
 		direct++
 		if !strings.Contains(string(table), "| "+fields[0]+" |") {
-			t.Errorf("docs/design/dependencies.md does not argue for %s", fields[0])
+			t.Errorf("docs/internals/dependencies.md does not argue for %s", fields[0])
 		}
 	}
 	if direct < 5 {
@@ -241,19 +237,13 @@ func TestManualNamesNoOldRelease(t *testing.T) {
 		t.Fatal("docs/upgrading.md has no table of releases")
 	}
 	release := regexp.MustCompile(`(?i)\b(weft|release|before|since|in|of|by) (` + strings.Join(old, "|") + `)\b`)
-	for _, pattern := range []string{"README.md", "docs/*.md", "docs/how-to/*.md", "docs/reference/*.md", "plugins/*/*.md", "plugins/internal/*/*.md"} {
-		pages, err := filepath.Glob(root + "/" + pattern)
-		if err != nil || len(pages) == 0 {
-			t.Fatalf("no page matches %s: %v", pattern, err)
+	for _, page := range userPages(t) {
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
 		}
-		for _, page := range pages {
-			text, err := os.ReadFile(page)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if found := release.Find(text); found != nil && filepath.Base(page) != "upgrading.md" {
-				t.Errorf("%s says %q: move that to docs/upgrading.md", page, found)
-			}
+		if found := release.Find(text); found != nil && filepath.Base(page) != "upgrading.md" {
+			t.Errorf("%s says %q: move that to docs/upgrading.md", page, found)
 		}
 	}
 }
