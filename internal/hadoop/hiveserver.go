@@ -212,6 +212,7 @@ func (h hiveServerTokens) Fetch(ctx context.Context, _ string) (token.Token, err
 }
 
 // serverRenewal is how long a renewed token is taken to be valid. HiveServer2 does not tell; its default is a day.
+// The run renews the token after 6 of these hours, so hive.cluster.delegation.token.renew-interval must be longer than that.
 const serverRenewal = 8 * time.Hour
 
 // Renew implements login.Issuer.

@@ -110,7 +110,8 @@ func (w *writer) tryInsert(ctx context.Context, s *hiveserver.Session, what inse
 	return err
 }
 
-// explainInsert returns the error of a try whose statement has failed.
+// explainInsert returns the error of a try whose statement has failed. Hive tests CHECK constraints in that statement, so
+// one staged row that violates a constraint fails each try until the constraint is dropped.
 func (w *writer) explainInsert(ctx context.Context, try int, what insertion, cause error) error {
 	if last, err := w.folder.LastTry(ctx); err == nil && last > try {
 		return &plugins.Error{Class: plugins.Transient, Op: "another process of the run has taken the staged rows", Err: errors.New(cause.Error())}

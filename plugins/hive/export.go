@@ -210,7 +210,8 @@ func (r *reader) disableResultsCache(ctx context.Context, s *hiveserver.Session)
 	return nil
 }
 
-// unreadableExport explains that the files belong to the user of the server.
+// unreadableExport explains that the files belong to the user of the server. That happens if hive.exec.stagingdir is an
+// absolute path, because Hive then makes them outside of the export folder, where they lack its default ACL.
 func unreadableExport(err error) error {
 	if !errors.Is(err, fs.ErrPermission) {
 		return err

@@ -186,7 +186,7 @@ func (s podSettings) addPodFields(pod part, k siteconf.Kubernetes) {
 	for _, key := range []string{"hostNetwork", "hostPID", "hostIPC"} {
 		pod.own(key, nil, "")
 	}
-	pod.preset("enableServiceLinks", false)
+	pod.preset("enableServiceLinks", false) // weft needs no variables for the Services of the namespace
 	security := pod.child("securityContext")
 	security.refuseWeaker()
 	security.own("runAsNonRoot", true, "")

@@ -144,6 +144,6 @@ func isOwnFolder(dir string) bool {
 // templateError says what is wrong with the template that a setting names.
 func templateError(setting, file string, err error) error {
 	problem := errcode.New(diag.CodeSiteValue, setting+" "+file, err)
-	problem.Hint = "docs/reference/kubernetes.md lists the fields that a template may have"
+	problem.Hint = "docs/clusters/kubernetes.md lists the fields that a template may have"
 	return problem
 }
