@@ -1,9 +1,9 @@
 ## first
-# A cluster that is used again still has the tables of the last test, and DROP TABLE leaves their files.
+# A cluster that is used again still has the tables of the last test, and DROP TABLE leaves their files and ledgers.
 for table in daily_orders hourly_orders shop_orders shop_customers night_orders night_customers new_orders events all_events customers weft_dirty; do
-	devcluster hive "DROP TABLE IF EXISTS ods.$table"
+	devcluster hive "DROP TABLE IF EXISTS ods.$table" "dfs -rm -r -f /user/hive/warehouse-ext/ods.db/{$table,.weft-ledger-$table}"
 done
-devcluster hive "dfs -rm -r -f /data/weft/dirty /user/hive/warehouse-ext/ods.db/{daily_orders,hourly_orders,shop_*,night_*,new_orders,*events,customers}"
+devcluster hive "dfs -rm -r -f /data/weft/dirty"
 same() { diff <(devcluster mysql "$1" | tail -n +2 | tr -s ' ' | sort) <(devcluster hive "$2" | tail -n +2 | tr -s ' ' | sort); }
 devcluster mysql "CREATE TABLE shop.customers (id INT PRIMARY KEY, born DATE)" \
 	"INSERT INTO shop.customers SELECT seq, '1990-01-01' FROM shop.seq_1_to_100"
