@@ -25,5 +25,5 @@ func refuseOtherTool(file string, data []byte) []diag.Diagnostic {
 		what = "a pipeline of Flink CDC"
 	}
 	return []diag.Diagnostic{{Code: diag.CodeUnsupported, Severity: plugins.Fail, File: file, Text: "this is " + what + ", which weft does not run",
-		Hint: "docs/how-to/migrate-from-seatunnel.md maps its settings to weft sync"}}
+		Hint: "docs/old-jobs/datax-and-flinkx.md maps its settings to weft sync"}}
 }

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 TESTS = Path(__file__).parent
-PAGE = TESTS.parents[2] / "docs" / "how-to" / "airflow.md"
+PAGE = TESTS.parents[2] / "docs" / "clusters" / "airflow.md"
 WEFT = Path(os.environ["WEFT_BINARY"]).resolve()
 FOLDER = TemporaryDirectory(prefix="weft-airflow-")
 HOME = Path(FOLDER.name)
@@ -54,7 +54,7 @@ def _airflow() -> Iterator[None]:
     from scheduler import read_dags
 
     shutil.copytree(TESTS / "dags", HOME / "dags")
-    example = re.findall(r"```python\n(.*?)```", PAGE.read_text(), re.DOTALL)[0]  # TestAirflowWeek runs the other one
+    example = re.findall(r"```python\n(.*?)```", PAGE.read_text(), re.DOTALL)[1]  # TestAirflowWeek runs the other one
     (HOME / "dags" / "orders.py").write_text(example)
     initdb()
     read_dags()

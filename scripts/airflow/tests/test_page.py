@@ -1,4 +1,4 @@
-"""The example of docs/how-to/airflow.md."""
+"""The example of docs/clusters/airflow.md."""
 
 from __future__ import annotations
 

@@ -16,7 +16,7 @@ import (
 // Oozie runs the action that the guide for users of Sqoop shows. Its rerun adds no row twice.
 func TestOozieRunsTheActionForSqoop(t *testing.T) {
 	w := newWeek(t)
-	guide, err := os.ReadFile("../../../docs/how-to/migrate-from-sqoop.md")
+	guide, err := os.ReadFile("../../../docs/old-jobs/sqoop.md")
 	must(t, err)
 	action := regexp.MustCompile(`(?s)<shell .*</shell>`).Find(guide)
 	text := fmt.Sprintf(`<workflow-app xmlns="uri:oozie:workflow:1.0" name="sqoop">

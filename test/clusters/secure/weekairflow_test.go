@@ -19,7 +19,7 @@ import (
 // Airflow's scheduler runs the nightly sync of the manual for a week. Each call of weft gets a new home folder.
 func TestAirflowWeek(t *testing.T) {
 	w := newWeek(t)
-	page, err := os.ReadFile("../../../docs/how-to/airflow.md")
+	page, err := os.ReadFile("../../../docs/clusters/airflow.md")
 	must(t, err)
 	example := regexp.MustCompile("(?s)## A nightly sync.*?```python\n(.*?)```").FindStringSubmatch(string(page))[1]
 	s := &airflowWeek{dag: strings.NewReplacer("mysql://etl@db1/shop", w.source(), "hive://ods", "hive://"+w.schema,
