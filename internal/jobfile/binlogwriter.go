@@ -21,7 +21,7 @@ func (l *loader) binlogWriter(content *jsontree.Node) {
 	}
 	l.hasPairs(content) // it removes the tables that FlinkX ignores
 	l.spec.Writer = l.side(content, "writer")
-	every := time.Second
+	every := time.Second // each round adds a file to HDFS or Hive, so those get a minute
 	switch plugin := l.spec.Writer.Plugin; {
 	case plugin == "", plugin == "stream":
 	case b.HiveColumns != nil:

@@ -32,7 +32,7 @@ func (c *Connection) isOld() bool {
 // DefaultsOf implements plugins.DialectConfig.
 func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) {
 	c.dialect = d
-	c.Final = !c.isOld()
+	c.Final = !c.isOld() // the old tools read without FINAL, so they return each version of a row
 }
 
 // DefaultsOf implements plugins.DialectConfig.

@@ -28,6 +28,8 @@ func (e *oldEncoder) valuesOf(b *plugins.Batch, row int) (values []oldValue, err
 	return values, nil
 }
 
+// valueOf returns one field of a row. Addax writes numbers without quotes, and leaves out a NULL. FlinkX 1.10 and ChunJun write
+// each value as a string. For NULL, FlinkX writes the string "null", and the master branch of ChunJun writes JSON's null.
 func (e *oldEncoder) valueOf(c plugins.Column, v *plugins.Vector, row int) (_ oldValue, err error) {
 	if v.IsNull(row) {
 		return oldValue{text: "null", isBare: e.config.RecordsOf == toolChunJun, isOmitted: e.isAddax()}, nil

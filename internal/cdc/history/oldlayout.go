@@ -90,7 +90,8 @@ func mapField(name string, columns []plugins.Column, imageOf func(*oldRow) *plug
 	})
 }
 
-// allFields returns the fields in the order of ChunJun.
+// allFields returns the fields in the order of ChunJun. They follow its source code, and were not compared with a run of it.
+// The field ts grows in the order of the log. The field lsn has the id of the transaction, where ChunJun has a place in the log.
 func (l OldLayout) allFields(table plugins.Table, columns []plugins.Column) []oldField {
 	head := []oldField{
 		nullField("database"),

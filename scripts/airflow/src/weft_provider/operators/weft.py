@@ -74,13 +74,16 @@ def planned_time_flags(run_type: str, interval_end: datetime | None) -> list[str
 class WeftOperator(BaseOperator):
     """Runs a weft job. Its XCom is the result that weft prints.
 
+    If the job has many tables, each list in the XCom is cut to 20 entries, with the failed tables first.
+    The keys ``tables_total``, ``tables_succeeded`` and ``tables_failed`` still count all tables.
+
     :param job: path of the job file, on the worker.
     :param command: ``copy`` or ``sync``, for a task with ``source`` and ``target`` in place of a job file.
     :param source: location of the source, without a password.
     :param target: location of the target, without a password.
     :param flags: further arguments for weft.
     :param job_params: values of the job's variables. They are visible in the list of processes.
-    :param run_id: id of the run. A retry with the same id continues the run.
+    :param run_id: id of the run. A retry with the same id continues the run. No two tasks may share an id.
     :param env: environment variables for weft, such as the passwords that the job refers to.
     :param weft_conn_id: connection of the type weft.
     :param local: run the job in the worker, without a cluster.
