@@ -39,6 +39,7 @@ func (d definition) ttlRules() (rules []ttlRule) {
 }
 
 // mayExpireEarlier reports whether the TTL may delete a new version of a row before an old one.
+// A TTL that is added later also meets the old versions that are stored already. Only OPTIMIZE ... FINAL removes those first.
 func (t *table) mayExpireEarlier() bool {
 	return slices.ContainsFunc(parseDefinition(t.definition).ttlRules(), func(r ttlRule) bool {
 		return r.deletes && t.mayChangeValueOf(r.time+" "+r.condition)

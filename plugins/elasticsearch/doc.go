@@ -1,5 +1,5 @@
 // Package elasticsearch reads and writes indices of Elasticsearch 6 to 9 and OpenSearch 1
-// to 3 over HTTP. README.md describes settings and types.
+// to 3 over HTTP. docs/systems/elasticsearch.md is its page in the manual.
 //
 //	read    split.go -> cursor.go (pages of hits) -> readahead.go -> decoder.go -> Batch
 //	write   Batch -> encoder.go (bulk lines) -> sender.go -> bulk.go (one answer for each row)

@@ -11,7 +11,7 @@ import (
 
 // simulateCreation lets the server judge the settings and fields of an index that weft will
 // create. Otherwise a wrong analyzer is only found after cleanup has deleted the old index.
-// The server can only simulate a template.
+// The server can only simulate a template. That needs the privilege manage_index_templates.
 func (w *writer) simulateCreation(ctx context.Context, l *layout, x *index) error {
 	if x.uuid() != "" || w.config.DataStream || !w.client.version.hasComposableTemplates() {
 		return nil

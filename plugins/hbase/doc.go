@@ -1,4 +1,4 @@
-// Package hbase reads and writes tables of HBase. README.md has the settings.
+// Package hbase reads and writes tables of HBase. docs/systems/hbase.md is its page in the manual.
 //
 // HBase stores bytes without types. The job gives each column a type, and says whether its numbers are text or binary.
 //

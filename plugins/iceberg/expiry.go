@@ -93,6 +93,9 @@ func (m *metadata) locationOf(e expiredFiles) string {
 
 // expiring returns the old ancestors of the current snapshot that no tag or branch needs. It waits until a tenth of them
 // can go together. added is the number of snapshots that the commit adds.
+//
+// Only the unbroken history of main expires. A snapshot whose tag was dropped, or that a rollback has left behind, may stay
+// until Spark calls expire_snapshots. If an expiring snapshot gets a tag or a branch meanwhile, a REST catalog drops that.
 func (m *metadata) expiring(added int64) (expired []*snapshot, oldestKept *snapshot) {
 	most := m.setting(maxSnapshotsProperty, 0)
 	if most == 0 {

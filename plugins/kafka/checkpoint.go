@@ -186,6 +186,8 @@ func (w *writer) checkFence(ctx context.Context) error {
 	return cmp.Or(err, w.audit(ctx, nil))
 }
 
+// audit fails if the checkpoints of the run are gone. They are offsets of consumer groups, which the brokers delete after
+// seven days by default. So a run cannot be resumed later than that.
 func (w *writer) audit(ctx context.Context, _ []plugins.Manifest) error {
 	begun, err := w.load(ctx, w.group(begunGroup))
 	if begun == "" && err == nil {

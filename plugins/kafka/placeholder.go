@@ -16,6 +16,9 @@ import (
 )
 
 // An update in PostgreSQL does not log a large value that is unchanged. Debezium sends a placeholder for it.
+//
+// It has none for numeric and bit varying, nor for arrays of smallint, floats, boolean, numeric, timestamps and enums. There it
+// sends NULL, which weft cannot tell from a real one. Only REPLICA IDENTITY FULL prevents that.
 const (
 	placeholder = "__debezium_unavailable_value"
 	// uuidPlaceholder is the only item in an array of UUIDs.
