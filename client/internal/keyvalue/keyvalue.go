@@ -76,7 +76,7 @@ func (e *Editor) set(to map[string]any, prefix, key, text string) error {
 	case isOfReceiver || !hasKnownKeys:
 		return e.store(to, prefix, key, text)
 	case !isNested:
-		return e.store(to, prefix, first, valueOf(text, setting.Type))
+		return e.merge(to, prefix, first, valueOf(text, setting.Type))
 	}
 	inner, isObject := to[first].(map[string]any)
 	if !isObject {
@@ -89,6 +89,22 @@ func (e *Editor) set(to map[string]any, prefix, key, text string) error {
 }
 
 const noticesPrefix = "notices."
+
+// merge stores a value. A JSON object is added to the object of a URL, which may name the server, and does not replace it.
+func (e *Editor) merge(to map[string]any, prefix, name string, value any) error {
+	old, hasObject := to[name].(map[string]any)
+	isDefault := hasObject && prefix == "" && !e.given[name] && !e.fixed[name]
+	text, isJSON := value.(json.RawMessage)
+	var members map[string]json.RawMessage
+	if !isDefault || !isJSON || json.Unmarshal(text, &members) != nil {
+		return e.store(to, prefix, name, value)
+	}
+	for member, text := range members {
+		old[member], e.given[name+"."+member] = text, true
+	}
+	e.given[name] = true
+	return nil
+}
 
 // store sets one member of an object. Its errors show no value, which may be a password.
 func (e *Editor) store(to map[string]any, prefix, name string, value any) error {
