@@ -19,7 +19,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
 )
 
-// storeKind has the delays of a store. docs/reference/benchmarks.md names their sources.
+// storeKind has the delays of a store. The rates of HDFS are those that NNThroughputBenchmark measured in
+// HADOOP-3860, and its delays are assumed. The figures of the object store are from "Optimizing Amazon S3
+// performance" in the S3 User Guide.
 type storeKind struct {
 	scheme       string
 	read, change pace

@@ -129,7 +129,7 @@ func TestClientNeedsAProgramForNodes(t *testing.T) {
 }
 
 func TestManualShowsThesePrograms(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/how-to/go-library.md")
+	page, err := os.ReadFile("../../../docs/topics/go-library.md")
 	if err != nil {
 		t.Fatal(err)
 	}
