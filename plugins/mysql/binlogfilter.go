@@ -30,6 +30,8 @@ func (in *inspection) readStorage(ctx context.Context) (map[sqlconn.Table]string
 	return ids, err
 }
 
+// unescapeFileName returns the name of a table or a database from the name of its file. It does not know the short codes of
+// accented, Greek and Cyrillic letters. So such a table gets no id, and only the audit finds a change that the log lacks.
 func unescapeFileName(name string) string {
 	return escapedCharacter().ReplaceAllStringFunc(name, func(escaped string) string {
 		code, _ := strconv.ParseUint(escaped[1:], 16, 16) // the pattern has only digits

@@ -10,8 +10,8 @@ import (
 
 // Config holds the settings of the reader. FlinkX's and DataX's mysqlreader
 // keys work unchanged; url, host, table and query beside them are
-// the shorter form of new jobs. README.md and
-// docs/reference/databases.md explain every key.
+// the shorter form of new jobs. docs/reference/settings.md
+// explains every key.
 type Config struct {
 	sqlread.Config
 	ZeroDate string `json:"zeroDate" level:"advanced" values:"null,error,min,keep" doc:"How 0000-00-00 and dates with month or day 0 are read: as NULL, as a dirty row, or as 0001-01-01. keep delivers all dates and datetimes of the job as strings. Without it the URL's zeroDateTimeBehavior decides. Without both 0000-00-00 is NULL and the others are dirty, except in a sync into MySQL."`

@@ -24,7 +24,8 @@ func (tableSource) Select(config plugins.Config, tables []plugins.Table) (plugin
 	return config.(*Config).SelectTables(system, nil, tables)
 }
 
-// ListSchema implements sqlread.SchemaLister. MariaDB's sequences are not listed.
+// ListSchema implements sqlread.SchemaLister. MariaDB's sequences are not listed. MariaDB also hides a table in the last
+// moment of an ALTER TABLE that rebuilds it. A job's first run cannot notice that, and the next run takes the table as new.
 func (r *Reader) ListSchema(ctx context.Context, endpoint int, schema string) ([]plugins.Table, error) {
 	conn, err := r.catalogConn(ctx, endpoint)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 )
 
 // This file has all variables that weft sets in a new session, and all that a writer reads and obeys. Any other variable
-// keeps the value that the owner of the server has chosen. docs/reference/server-settings.md lists them for users.
+// keeps the value that the owner of the server has chosen.
 
 // sessionStatement is a statement that a session starts with.
 type sessionStatement struct {

@@ -15,8 +15,8 @@ import (
 )
 
 // WriterConfig holds the settings of the writer. FlinkX's and DataX's
-// mysqlwriter keys work unchanged; README.md and
-// docs/reference/databases.md explain every key.
+// mysqlwriter keys work unchanged; docs/reference/settings.md
+// explains every key.
 type WriterConfig struct {
 	sqlconfig.Config
 	UpdateKey     json.RawMessage `json:"updateKey" level:"advanced" type:"string or object or list of strings" doc:"The key of a table that weft creates. In an existing table the server finds rows by every unique key. With update in a native job, a row is dirty if the row that it finds differs in this key."`

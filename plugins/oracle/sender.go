@@ -92,6 +92,8 @@ func (s *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error
 
 // insert writes all of the rows or none.
 func (s *sender) insert(ctx context.Context, b *plugins.Batch, rows []int32) error {
+	// Users of the driver report that a MERGE of an array hangs until queryTimeOut if it meets ORA-00001. With batchSize 1
+	// each row goes alone, which avoids that.
 	if len(rows) == 1 {
 		statement := s.statement(func(column int) bool { return s.isLong(b, column, rows[0]) })
 		err := s.execute(ctx, statement, b, rows)

@@ -13,8 +13,8 @@ import (
 
 // Config holds the settings of the reader. FlinkX's and DataX's postgresqlreader
 // keys work unchanged; url, host, table and query beside them are
-// the shorter form of new jobs. README.md and
-// docs/reference/databases.md explain every key.
+// the shorter form of new jobs. docs/reference/settings.md
+// explains every key.
 type Config struct {
 	sqlread.Config
 	Schema       string `json:"schema" doc:"The schema of tables that are named without one. Default: the URL's currentSchema, which may list several, or the search path."`

@@ -7,7 +7,7 @@ import (
 )
 
 // This file has all parameters that weft sets in a new session. Any other parameter keeps the value that the owner of the
-// server has chosen. docs/reference/server-settings.md lists them for users.
+// server has chosen.
 
 // textSettings decide how the server reads the statements themselves.
 var textSettings = []string{

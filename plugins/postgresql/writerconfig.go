@@ -10,8 +10,8 @@ import (
 )
 
 // WriterConfig holds the settings of the writer. FlinkX's and DataX's
-// postgresqlwriter keys work unchanged; README.md and
-// docs/reference/databases.md explain every key.
+// postgresqlwriter keys work unchanged; docs/reference/settings.md
+// explains every key.
 type WriterConfig struct {
 	sqlconfig.Config
 	Schema string `json:"schema" doc:"The schema of tables that are named without one. Default: the URL's currentSchema, which may list several, or the search path."`

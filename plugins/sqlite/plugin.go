@@ -60,6 +60,7 @@ func open(t sqlconn.Target, _ sqlconn.Login, writes bool) (*sql.DB, error) {
 	if text := t.Parameters["busy_timeout"]; text != "" {
 		pragmas[0] = "busy_timeout(" + text + ")"
 	}
+	// With _dqs=0, double quotes always enclose a name. Otherwise SQLite takes a misspelled column for a string.
 	name := url.URL{Scheme: "file", OmitHost: true, Path: t.Addresses[0], RawQuery: url.Values{"mode": {"rw"}, "_dqs": {"0"}, "_pragma": pragmas}.Encode()}
 	return sql.Open("sqlite", name.String())
 }

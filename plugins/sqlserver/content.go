@@ -50,7 +50,7 @@ func hasContent(ctx context.Context, c sqldb.Conn, columns []sqldb.TargetColumn)
 	if !slices.ContainsFunc(columns, isMax) {
 		return true, nil
 	}
-	const version2016 = 13
+	const version2016 = 13 // Azure SQL reports 12, so it counts as an old server
 	version, err := queryValue(ctx, c.Query, "SELECT "+productVersion)
 	first, _, _ := strings.Cut(version, ".")
 	major, _ := strconv.Atoi(first) // an unknown version counts as an old one
