@@ -98,10 +98,10 @@ screenshots: ## take every page of weft ui in both languages into bin/screenshot
 	$(GO) test -tags long -count=1 -timeout 0 ./test/browser -run TestTour -screenshots $(CURDIR)/bin/screenshots
 	for picture in docs/images/ui-*.png; do cp bin/screenshots/$${picture##*/} $$picture; done
 
-demo: ## load a MySQL database into Hive on a local YARN with Kerberos (SECURE=0: without Kerberos; KEEP=1: keep the servers for docs/tutorial-hive.md; KUBERNETES=1: to S3 on a local Kubernetes)
+demo: ## load a MySQL database into Hive on a local YARN with Kerberos (SECURE=0: without Kerberos; KEEP=1: keep the servers for docs/clusters/mysql-to-hive.md; KUBERNETES=1: to S3 on a local Kubernetes)
 	scripts/demo
 
-bench: ## run the benchmarks of docs/reference/benchmarks.md (CASE=mysql or CASE=mysql/text: only these)
+bench: ## run the benchmarks of docs/topics/benchmarks.md (CASE=mysql or CASE=mysql/text: only these)
 	scripts/bench $(if $(CASE),-only $(CASE))
 
 profile: ## write the CPU profile of one case to bin/cpu.pprof (CASE=mysql/text)

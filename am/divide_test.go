@@ -65,7 +65,7 @@ func (u unevenRun) measure(t *testing.T) (took time.Duration, result *job.Result
 	return took, result
 }
 
-// TestUnevenRunsEndLikeEvenOnes gives the figures of docs/reference/benchmarks.md with -v.
+// TestUnevenRunsEndLikeEvenOnes gives the figures of docs/topics/benchmarks.md with -v.
 func TestUnevenRunsEndLikeEvenOnes(t *testing.T) {
 	for _, length := range []time.Duration{2 * time.Minute, 10 * time.Minute} {
 		even, result := unevenRun{length: length}.measure(t)

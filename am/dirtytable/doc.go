@@ -21,7 +21,7 @@
 //   - Secrets are masked, and long values are cut.
 //
 // The table is text with escapes, read by LazySimpleSerDe: see
-// docs/design/0007-dirty-rows-as-text.md.
+// docs/internals/decisions.md.
 //
 //	place, err := dirtytable.Run(ctx, dirtytable.Options{...})
 package dirtytable

@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
-const noReceivers = `neither a site file nor a job has "notices"; see docs/reference/notices.md`
+const noReceivers = `neither a site file nor a job has "notices"; see docs/guide/12-schedule-and-monitor.md`
 
 func newNoticesCommand(e *env) *cobra.Command {
 	var f jobFlags

@@ -120,7 +120,7 @@ func (t *teamServer) openLogins() error {
 	}
 	if t.LDAP != "" {
 		if t.directory, err = accounts.LoadDirectory(t.LDAP); err != nil {
-			return usageProblem("--ldap "+t.LDAP, err, "docs/reference/team-server.md describes this file")
+			return usageProblem("--ldap "+t.LDAP, err, "docs/guide/15-browser-and-team-server.md describes this file")
 		}
 	} else if len(users) == 0 {
 		jobs := t.accounts.Folder.Jobs

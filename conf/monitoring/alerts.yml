@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. Name this file under rule_files. See docs/reference/monitoring.md.
+# Alert rules for Prometheus. Name this file under rule_files. See docs/guide/12-schedule-and-monitor.md.
 #
 # A job may be reported in several ways at once, and an older report may stay in a text file.
 # The rules therefore look only at the newest report of each job.

@@ -1,4 +1,4 @@
-# Alert rules for the path /metrics of a team's server. See docs/reference/monitoring.md.
+# Alert rules for the path /metrics of a team's server. See docs/guide/12-schedule-and-monitor.md.
 groups:
   - name: weft-server
     rules:

@@ -66,7 +66,7 @@ func (p *syncedPart) withLedger(ctx context.Context, use func(ledger.Ledger) err
 	}
 	if errors.Is(err, ledger.ErrUnusable) {
 		return fault.Fatal(plugins.ReasonConfig,
-			remedy.Hint("docs/reference/ledger.md says what a ledger needs. Or load the partition with %s", remedy.Command("copy", "--replace")),
+			remedy.Hint("docs/guide/16-guarantees.md says what a ledger needs. Or load the partition with %s", remedy.Command("copy", "--replace")),
 			"a sync keeps the record of the partition %s in the ledger of its target: %v", p.part, err)
 	}
 	return err

@@ -1,4 +1,4 @@
-// Package transform filters the rows of a reader and changes their columns. docs/reference/transforms.md has the
+// Package transform filters the rows of a reader and changes their columns. docs/guide/10-filter-and-mask.md has the
 // rules for users.
 //
 // A job has a list of Steps. Compile checks them against the columns of the source and gives a Program. Reader runs

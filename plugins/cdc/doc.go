@@ -9,5 +9,5 @@
 //
 // weft stores the positions, applies the changes, and compares a table whenever the log cannot tell what has happened to it.
 //
-// Package cdctest checks a log against this contract. docs/internals/cdc-guide.md has a complete example.
+// Package cdctest checks a log against this contract. docs/internals/plugin-guide.md has a complete example.
 package cdc

@@ -28,7 +28,7 @@ import (
 //  3. Read the checkpoint table. If it is empty, no earlier statement has committed, and none ever will.
 //  4. Send the statement, with the new name of the folder.
 //
-// docs/design/0010-transactional-tables.md has the reasons.
+// docs/internals/decisions.md has the reasons.
 
 // The operations of a commit plan for a transactional table.
 const (

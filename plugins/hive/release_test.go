@@ -12,7 +12,7 @@ import (
 )
 
 // Runs that were killed under weft 0.2.0 end with the rows that it gives alone. Their splits need no
-// metastore. docs/design/formats.md says how the data was made.
+// metastore. docs/internals/formats.md says how the data was made.
 func TestRunsOfTheRelease(t *testing.T) {
 	const folder = "/tmp/weft-stored-hive"
 	rig.Unpack(t, "testdata/ff744a1.tar.gz", folder)

@@ -1,5 +1,5 @@
 // Package sqlserver reads and writes Microsoft SQL Server 2012 and later, through
-// go-mssqldb and package sqldriver. README.md has the settings and the types.
+// go-mssqldb and package sqldriver. docs/systems/sqlserver.md has the privileges and the types.
 //
 // # Reading
 //

@@ -1,4 +1,4 @@
-// Bench measures weft and prints the tables of docs/reference/benchmarks.md. It compares weft with other
+// Bench measures weft and prints the tables of docs/topics/benchmarks.md. It compares weft with other
 // programs that do the same work.
 //
 //	scripts/bench                 # 5,000,000 rows, 3 rounds

@@ -29,7 +29,7 @@ func TestSyncedDays(t *testing.T) {
 	}
 }
 
-// playSnapshots plays the rules of docs/reference/snapshots.md. Each run but the first has another state folder.
+// playSnapshots plays the rules of internal/tablesync/series.go. Each run but the first has another state folder.
 func playSnapshots(p *play) {
 	elsewhere := func() machine { return p.site.newMachine(p.t, secondUser) }
 	p.loadNextNight()

@@ -22,5 +22,5 @@
 // taken for it. A damaged file is a Fatal error with the position of the page.
 //
 // Package parquet-go has the metadata and the encodings. Its own File and Writer are not used,
-// see docs/design/0009-parquet-pages.md.
+// see docs/internals/decisions.md.
 package parquetfile

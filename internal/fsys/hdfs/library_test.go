@@ -47,7 +47,7 @@ func closeWriter(w io.Closer) error {
 	return nil
 }
 
-// Both writers write the same file of 500 MiB. docs/design/0005-own-block-writer.md has the result.
+// Both writers write the same file of 500 MiB. docs/topics/benchmarks.md has the result.
 func BenchmarkWritersSpeed(b *testing.B) {
 	const copies = 2000
 	h, name, buf := shared.Hadoop(b), home(b, "/writers")+"/f", random(256<<10, 1)

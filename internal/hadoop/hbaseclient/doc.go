@@ -16,6 +16,6 @@
 //   - Calls are repeated while regions move and servers restart, for at most Options.RetryFor.
 //   - Errors are *plugins.Error, with a class and a reason.
 //
-// The messages are those of github.com/tsuna/gohbase/pb. docs/design/hbase-client.md says why the client
+// The messages are those of github.com/tsuna/gohbase/pb. docs/internals/decisions.md says why the client
 // of that library is not used.
 package hbaseclient

@@ -24,7 +24,7 @@ func noLedgerForFiles(why error) error {
 	if why != nil {
 		text += ": " + why.Error()
 	}
-	return fault.Fatal(plugins.ReasonConfig, "load a table or a folder; docs/reference/ledger.md says which targets have a ledger, and what they need", "%s", text)
+	return fault.Fatal(plugins.ReasonConfig, "load a table or a folder; docs/guide/16-guarantees.md says which targets have a ledger, and what they need", "%s", text)
 }
 
 func fileOf(f filesource.File) ledger.File {

@@ -1,5 +1,5 @@
 // Package expr parses, checks and evaluates the SQL expressions of transforms.
-// docs/reference/expressions.md describes the language.
+// docs/topics/expressions.md describes the language.
 //
 // Parse needs no columns, so the loader of a job can report mistakes of syntax. Compile checks
 // the types and builds a tree of nodes. Each node computes its values for a window of 256 rows in

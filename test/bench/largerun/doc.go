@@ -1,5 +1,5 @@
 // Largerun measures what the master of a large run costs. It prints the tables of "Large runs" in
-// docs/reference/benchmarks.md.
+// docs/topics/benchmarks.md.
 //
 //	go run ./test/bench/largerun                           # all cases
 //	go run ./test/bench/largerun -only hdfs/one/tenth,s3/tables/full

@@ -19,7 +19,7 @@ import (
 const format1Folder = "/tmp/weft-format-1"
 
 // Runs that were killed under weft 0.1.0 are resumed, into files and into a table, and an incremental job continues after its
-// position. docs/design/formats.md says how the data was made.
+// position. docs/internals/formats.md says how the data was made.
 func TestDataOfFormat1(t *testing.T) {
 	r := noCluster.rig(t)
 	server := r.Table(t, dataset.Bench(), 1)
