@@ -246,7 +246,7 @@ func TestImportedJobsGoThroughAWeek(t *testing.T) {
 	reasons := w.addJobsForPeople(runningJobs + 1)
 	w.runDataXWeb(23)
 	report := w.importAll()
-	if len(report) != 200 {
+	if len(report) != runningJobs+len(reasons) {
 		t.Fatalf("the report has %d jobs", len(report))
 	}
 	for id, j := range report {
