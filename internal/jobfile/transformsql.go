@@ -14,6 +14,7 @@ import (
 )
 
 // transformSQL reads the transformer of ChunJun: a SELECT in the SQL of Flink.
+// Whole numbers have 64 bits, and an overflow makes the row dirty. In Flink an INT wraps around instead.
 func (l *loader) transformSQL(transformer *jsontree.Node, path string, reader *jsontree.Node) {
 	for i := range transformer.Members {
 		if m := &transformer.Members[i]; m.Key != "transformSql" {

@@ -10,6 +10,8 @@ import (
 //
 // Each stripe names a time zone, and the zone decides which wall-clock time the gap is. A stripe gets
 // another zone if it has a time in the gap, or a time that daylight saving time skips.
+//
+// Spark moves a time that its own zone skips. East of Greenwich it also misreads the first hours of 0001-01-01 and 1582-10-15.
 // In a stripe that has left the gap in this way, pyarrow reads fractions in the last hour of 1969 one second too early.
 
 // gapEnd returns the microsecond at which the gap ends on the clocks of a zone.

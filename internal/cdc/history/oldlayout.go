@@ -11,6 +11,7 @@ import (
 )
 
 // OldLayout describes the rows that the binlogreader of FlinkX and ChunJun makes of changes.
+// Each table keeps the order of its changes. There is no order between tables, because they are written one by one.
 type OldLayout struct {
 	// Ops has the wanted ones of insert, update and delete; nil for all.
 	Ops []string `json:"ops,omitempty"`

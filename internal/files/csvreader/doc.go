@@ -12,8 +12,8 @@
 //
 //	split = some of the files      position = "<file in the split>:<offset of the next row>"
 //
-// A delimited file is never split: a quoted field may contain line ends, so the beginning of a
-// row cannot be found from the middle of a file. A file that has changed since the plan
+// A large delimited file may be read in pieces, although a quoted field may contain line ends. Package
+// textfile finds the first row of a piece (piecestart.go). A file that has changed since the plan
 // was made stops the run. A row is refused if it cannot be parsed, has too few or too
 // many fields, or has a value that does not fit its column. The reader continues with
 // the next row. Empty lines are not rows. Package textfile detects character set, byte

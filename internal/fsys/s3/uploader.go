@@ -25,6 +25,7 @@ const (
 
 // partBytes returns the size of a part, counted from 0. It doubles every 1,000 parts, so that 10,000 parts
 // hold more than the 5 TiB of the largest object.
+// A run needs room for one part in TMPDIR for each open partition.
 func partBytes(index int) int64 { return 8 << 20 << (index / 1000) }
 
 // nextPartBytes does not grow on Cloudflare R2, which wants one size for all parts but the last.
