@@ -21,6 +21,9 @@ import (
 // A position passes the rows that commit late, and never reaches those whose column is NULL. An upsert looks back for
 // both (lookback.go, olderrows.go). Any other run would double rows by that. It counts the ranges of the last runs instead. If one has
 // grown, it adds exactly the late rows (lateappends.go), or is refused.
+//
+// A count misses late rows if as many other rows have left their range. It also misses those in a range that is not counted,
+// because its run is too old or too large, or has not selected all rows of this run.
 
 // These limits keep that count cheap.
 const (

@@ -24,6 +24,9 @@ import (
 // columns have changed. Above rowdigest.MaxDigests rows, a digest stands for a group, which is written whole.
 //
 // Digests cannot show a row that has changed twice while one run read it, and has its old values and its old time again.
+//
+// A row that was loaded with NULL may get a value below the look-back. Only its key finds it there. So its change is missed
+// if the key is computed or repeats, if the digests stand for groups, or if the position has no digests.
 
 // LookBack describes an upsert that may look back.
 type LookBack struct {
@@ -177,6 +180,7 @@ func (start *StartPoint) addWaitingRows(ctx context.Context, l LookBack, back sq
 
 // isAsRead stands in for the known rows of a job that has never looked back. It reports whether each range that a look-back
 // touches still has as many rows as its run has read. That count misses updates, so it does not satisfy a job that names a distance.
+// A job that changes from appends to upserts therefore needs lookBack for one run, to get the updates below its position.
 func (start *StartPoint) isAsRead(ctx context.Context, database *sqlread.Reader, back sqlread.LocationRange) (bool, error) {
 	hasLookedBack := slices.ContainsFunc(start.late.recent, func(l earlierRun) bool { return l.RowsLookedBack > 0 })
 	if database.Job.LookBack != "" || start.late.known != nil || hasLookedBack {

@@ -13,6 +13,9 @@ import (
 
 // This file has the rules for one table of a job with many tables. Each table has its positions in a folder of its
 // own (checkpoint.Root.Of), so the search never sees those of the other tables.
+//
+// So rows may be read again if a rule's "as" is replaced or removed, if it merges other shards than before, or if the job goes
+// back to one table. The user must set the position before such a run.
 
 // isTable reports whether the search is for one table of a job with many tables.
 func (s *search) isTable() bool { return s.Spec.Table != nil }

@@ -31,6 +31,9 @@ func namePattern(target string) string {
 // sameButForTimes reports whether two names differ only in times. Increments often go to one folder,
 // table or partition per day. In contrast, shop_200101 and shop_200102 may each need all rows.
 // An earlier run wrote to a at the time then, which is zero if it is unknown.
+//
+// If an id looks like a date, the second target passes for that of the next day, and does not get the earlier rows. Only a
+// positionName for each target prevents that.
 func sameButForTimes(a, b string, then, now time.Time) bool {
 	a = timePartition().ReplaceAllString(strings.TrimRight(a, "/"), "$1=*")
 	b = timePartition().ReplaceAllString(strings.TrimRight(b, "/"), "$1=*")

@@ -75,6 +75,8 @@ func (s *search) warnOfOtherFilter(was *job.Stream) {
 
 // RefuseFilterOfYoungRows refuses a run whose transform leaves out its newest rows only until they are older. The position would
 // pass them. The reader has found the end of the plan's range. start may be nil.
+//
+// It cannot see a filter by the age in another column than the increasing one. Such a condition belongs in the reader's where.
 func (start *StartPoint) RefuseFilterOfYoungRows(spec *job.Spec, plan *job.Plan) error {
 	if start == nil || start.late == nil || plan.Until == plan.StartLocation || !transform.Steps(spec.Transforms).FiltersByTime() {
 		return nil

@@ -63,6 +63,9 @@ func (r *Reader) logPosition(ctx context.Context, endpoint int) (string, error) 
 
 // awaitReplica waits for a server that lags behind the plan, or refuses it. In a snapshot it does
 // not wait, because the view cannot change.
+//
+// Only GTIDs show a lag, so it notices none without them, or in Galera. It can also miss that a MariaDB was promoted without
+// the newest transactions, if its replicas follow it.
 func (r *Reader) awaitReplica(ctx context.Context, split sqlread.Split) error {
 	if split.LogPosition == "" || r.Setup.Consistency == plugins.ConsistencyNone {
 		return nil

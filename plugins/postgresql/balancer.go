@@ -9,6 +9,7 @@ import (
 
 // Pgpool-II sends a message with several statements to the primary, and may send a single query to a standby. That query is
 // then outside of the snapshot which the other message has joined. Pgpool-II chooses the standby once for each connection.
+// With statement_level_load_balance it chooses one for each statement, so a check of the connection proves nothing then.
 
 var errReadsElsewhere = errors.New("a pooler sends the reads to another server than the snapshot")
 

@@ -105,7 +105,8 @@ func (r *Reader) logPosition(ctx context.Context, endpoint int) (string, error) 
 	return p.String(), r.WrapError("ask the server how far it has come", err)
 }
 
-// awaitReplica waits for a server that lags behind the plan, or refuses it.
+// awaitReplica waits for a server that lags behind the plan, or refuses it. It can miss that a server was promoted without
+// the newest changes, if that server has restarted since: a restart forgets the position of the promotion.
 func (r *Reader) awaitReplica(ctx context.Context, split sqlread.Split) error {
 	if split.LogPosition == "" || r.Setup.Consistency == plugins.ConsistencyNone {
 		return nil

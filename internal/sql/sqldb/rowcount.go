@@ -13,6 +13,9 @@ import (
 // A server may skip rows without an error, and a driver may miss an error. So each statement that
 // moves rows is compared with the server's count. A higher count is normal: it may include
 // replaced rows, and the work of triggers.
+//
+// No count shows a skipped row of an upsert in MySQL, or of an upsert that writes only the key. The server counts such a row
+// like an unchanged one.
 
 // ErrRowSkipped is the error of a Sender whose table skips single rows. The Sender undoes the
 // statement, and Load.Bisect then makes these rows dirty.

@@ -126,6 +126,9 @@ func (w *Writer) missesExactValues(ctx context.Context, s sqldb.Session, whole *
 // checkRowsExist returns an error with ReasonGone if the table was emptied after the run committed rows.
 // Except in checkCount, it tolerates a consumer that deletes processed rows. If resumed is true, it also
 // detects that all rows of the run were deleted while the run was stopped.
+//
+// So it usually misses a DELETE of all rows during the run. It misses a TRUNCATE if the account may not read the table, or
+// lacks PROCESS in MariaDB. In SQL Server it also misses one if the table has a trigger, or was filled again.
 func (w *Writer) checkRowsExist(ctx context.Context, s sqldb.Session, units []plugins.Manifest, resumed bool) error {
 	if key, err := w.Migrator.ComparedKey(); key != nil || err != nil { // the merge counts its rows
 		return err
