@@ -110,7 +110,8 @@ func (d *Draft) SetSecret(t *JobText, path JobPath, value string) error {
 	return exported(d.draft.SetSecret(&t.text, jobtext.Path(path), value))
 }
 
-// ForgetPasswords removes the secrets of a reader or a writer if a change has given it another server.
+// ForgetPasswords removes the secrets of a reader or a writer if a change has given it another server. That does not
+// protect a job that takes its host from a variable: each value of the variable gets the password.
 func (d *Draft) ForgetPasswords(before, after *JobText) (removed bool, err error) {
 	removed, err = d.draft.ForgetPasswords(&before.text, &after.text)
 	return removed, exported(err)

@@ -17,6 +17,12 @@
 // Before the mark, a kill changes nothing that a sync would not change, and the follower goes on. After the mark, the same
 // command continues behind it. It then writes no row, because the application may have started.
 //
+// Between systems, no server can compare two checks. So a check that the user has written in the target is trusted to
+// mean the same. Wider ranges of types, GENERATED ALWAYS and the increment of an identity are not compared either.
+//
+// A data-only move cannot tell two versions of the application apart if they have the same tables and columns. Nor can it
+// notice a value that fits its column, but that the application encodes in another way for each system.
+//
 // # Reasons
 //
 // Other syncs wait for a lock of the cut-over's session. So after a kill or a refusal, the follower goes on by itself. A

@@ -19,6 +19,9 @@ import (
 //	apply    with the keys on, in their order. If no order works, the keys are off for the transaction
 //
 // The check comes first, so no delete can cascade into a row that should stay.
+//
+// The transaction locks all changed tables. For more than about a thousand, PostgreSQL needs a larger
+// max_locks_per_transaction.
 
 // group is one call of ApplyTogether.
 type group struct {

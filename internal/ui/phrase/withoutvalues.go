@@ -25,7 +25,7 @@ var aboutSetup = []plugins.Reason{plugins.ReasonUnreachable, plugins.ReasonAuth,
 	plugins.ReasonExists, plugins.ReasonConfig, plugins.ReasonSchema, plugins.ReasonSpace, plugins.ReasonUnfinished}
 
 // WithoutValues returns the cause of a failure without the parts that can show values of rows: examples, and
-// everything in quotes. reason may be empty.
+// everything in quotes. It does not recognize any other value that a server prints without quotes. reason may be empty.
 func WithoutValues(cause string, reason plugins.Reason) string {
 	if cause = example().ReplaceAllString(cause, "${1}"+Omitted); reason != plugins.ReasonRepeatedKey && slices.Contains(aboutSetup, reason.General()) {
 		return cause

@@ -3,6 +3,9 @@
 // A rename keeps the values. So a row that has a value under the old name in the target has it under the new name in the
 // source. An added column has NULL or its default in such a row. Any other value proves nothing, because the row may have
 // changed since.
+//
+// A new column is a suspect only if it has the place of a lost one, and the same kind of values. So a rename that also
+// changes one of these passes as a new column. So does that of the last column of a table that the user has created.
 package renames
 
 import (
