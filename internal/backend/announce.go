@@ -14,6 +14,7 @@ import (
 )
 
 // AnnounceGrace is how long a cluster may not know an announced application before its client is treated as dead.
+// A client that only hangs for that long may still submit later, so the run can then get a second application.
 const AnnounceGrace = 30 * time.Second
 
 // announcePause is the interval at which an announced application is looked for.

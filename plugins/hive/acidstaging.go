@@ -220,6 +220,7 @@ func (w *writer) planStaged(ctx context.Context, units []plugins.Manifest, loade
 }
 
 // refuseConflict applies nonConflict to partitions of a transactional table, whose files may hold only deleted rows.
+// It counts before the INSERT begins, so it does not keep out a run that commits at the same time.
 func (w *writer) refuseConflict(ctx context.Context, loaded map[string]bool) error {
 	var stored map[string]*metastore.Partition
 	err := w.withUnalteredTable(ctx, func(client *metastore.Client, t *metastore.Table) (err error) {

@@ -19,6 +19,9 @@
 // With "commit": "switch", gather fills a new folder for each partition. One change of the locations
 // in the metastore then takes the place of uncount, publish and register.
 //
+// Without switch, publish comes before register. So if an overwritten partition had an older format than its table, a query
+// between these steps may read the new files in the old format.
+//
 // # Reasons
 //
 // After a change of a type, weft rewrites the old files and does not leave it to the readers to convert them. Engines
