@@ -32,6 +32,7 @@ func isJSONColumn(c plugins.Column) bool {
 func isPlainJSON(typeName string) bool { return strings.HasPrefix(withoutNull(typeName), "JSON") }
 
 // encodeJSON refuses what would fail the whole insert.
+// It does not check the typed paths of the column, so a value that does not fit one still fails the run.
 func (t *valueType) encodeJSON(dst, text []byte) ([]byte, error) {
 	if !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) || !gjson.ValidBytes(text) {
 		return dst, fmt.Errorf("%.60q is no object, and %s takes only those", text, t.SourceType)

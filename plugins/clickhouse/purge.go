@@ -19,6 +19,7 @@ import (
 //   - a flagged row whose key has no older row without the flag
 //
 // So a deleted row leaves in two mutations. No older row arrives later; see guard.go.
+// The server deletes the files of the replaced parts only after its old_parts_lifetime.
 
 const (
 	// waitPerMiB is how long a flagged row may stay for each MiB of its table, because a mutation rewrites whole parts.

@@ -11,6 +11,8 @@ import (
 const savedSettings = "weft_settings_before_load"
 
 // beginFastLoad saves refresh interval and replica count, and then turns both off.
+// The index then has one copy, so a failed server also loses older documents. If all processes of the run die, that lasts
+// until a resume, or until the next run with fastLoad.
 func (w *writer) beginFastLoad(ctx context.Context) error {
 	if !w.config.FastLoad {
 		return nil

@@ -70,6 +70,9 @@ func defaultWriterConfig() *WriterConfig {
 }
 
 // DefaultsOf implements plugins.DialectConfig.
+//
+// FlinkX leaves the mapping to the server. FlinkX and DataX join the parts of an id without a delimiter, so an old job does
+// too, and finds the documents that its tool has written.
 func (c *WriterConfig) DefaultsOf(d plugins.Dialect) {
 	c.Connection.DefaultsOf(d)
 	c.Dynamic = d == plugins.DialectFlinkX
@@ -129,6 +132,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 }
 
 // translateOldKeys fills the settings from the forms that FlinkX, ChunJun and DataX have.
+// In DataX a column called pk is the id, and the mode update also adds missing documents.
 func (c *WriterConfig) translateOldKeys() {
 	if len(c.Column) == 1 && c.Column[0].Name == "*" {
 		c.Column = nil

@@ -60,6 +60,9 @@ type TimeRange struct {
 const modeVersions = "multiVersionFixedColumn"
 
 // DefaultsOf implements plugins.DialectConfig.
+//
+// DataX reads binary numbers, and leaves out rows that have none of the columns. FlinkX reads text, and keeps those rows.
+// ChunJun has the dialect of FlinkX, so its job must set binary if the cells have binary numbers.
 func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) {
 	c.dialect, c.Binary, c.SkipEmptyRows = d, d == plugins.DialectDataX, d == plugins.DialectDataX
 }
@@ -120,6 +123,7 @@ func (c *ReaderConfig) fieldOf(spec ReaderColumn, position int) (f readField, er
 	}
 	kind := f.column.Kind
 	f.column.Name, f.charset = spec.Name, c.charset
+	// The old tools take each empty cell for NULL. A native job keeps an empty text and empty bytes.
 	f.emptyIsNull = c.isOld() || kind != plugins.KindString && kind != plugins.KindBytes
 	if spec.Format != "" && isDated(kind) {
 		if f.pattern, err = textfile.NewDatePattern(spec.Format); err != nil {

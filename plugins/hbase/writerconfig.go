@@ -94,6 +94,9 @@ const (
 const maxTTL = 1e15
 
 // DefaultsOf implements plugins.DialectConfig.
+//
+// FlinkX and DataX write binary numbers. Unlike these tools, an old job uses the write-ahead log by default, and gives its
+// cells the time of the run. So a failed server loses no row, and a repeated unit adds no version.
 func (c *WriterConfig) DefaultsOf(d plugins.Dialect) {
 	c.dialect = d
 	c.Binary = c.isOld()
@@ -186,7 +189,8 @@ func (c *WriterConfig) validateKey(f *fault.Findings) {
 		}
 		return
 	case parts[0].expression != "":
-		c.keyHasNoCells = c.dialect == plugins.DialectFlinkX && len(c.RowKey) > 0 // ChunJun writes them
+		// FlinkX writes no cells for the columns of rowkeyColumn. ChunJun writes them, and is known by its key rowkeyExpress.
+		c.keyHasNoCells = c.dialect == plugins.DialectFlinkX && len(c.RowKey) > 0
 		c.key, err = parseKeyExpression(parts[0].expression, c.dialect == plugins.DialectFlinkX)
 		f.Check(setting, err)
 		return

@@ -59,6 +59,9 @@ func (w *writer) matchByPosition(d *design, columns []plugins.Column) error {
 }
 
 // withOldRules lets the columns of an Addax job take the values that Addax converts. It rounds no decimal.
+//
+// A number that is too large for an int makes its row dirty, whereas Addax stores its lowest bits. A decimal with too many
+// places is dirty too, and timestamptz works; both fail a job in Addax. A job of ChunJun converts by the rules of weft.
 func (w *writer) withOldRules(columns []plugins.Column) []plugins.Column {
 	for i, c := range columns {
 		switch {

@@ -174,6 +174,7 @@ func (f *canalFormat) shapeOf(record *kgo.Record) *shape {
 }
 
 // canalTypes are those of weft for the types of MySQL. A TIMESTAMP is written in the zone of Canal, which it does not name.
+// ENUM and SET are strings with the numbers that Canal sends in place of their names.
 var canalTypes = map[string]string{"tinyint": "smallint", "smallint": "int", "mediumint": "int", "int": "bigint", "integer": "bigint",
 	"bigint": "bigint", "year": "smallint", "bit": "uint64", "float": "float", "double": "double", "json": "json",
 	"date": "date", "time": "time", "datetime": "datetime", "timestamp": "datetime", "binary": "bytes", "varbinary": "bytes",

@@ -173,6 +173,7 @@ func (j statementJudge) rename(pairs sqltext.Tokens) (effect statementEffect) {
 }
 
 // isOnlineSwap reports whether the names of a RENAME put a copy with the same rows in the place of a table.
+// gh-ost and pt-online-schema-change end in this way. No row changes, so the sync goes on.
 func isOnlineSwap(names []tableName) bool {
 	if len(names) != 4 || names[0] != names[3] || names[0].database != names[2].database {
 		return false

@@ -216,6 +216,7 @@ func (r *changesReader) Splits(ctx context.Context, _ int) ([]plugins.Split, err
 }
 
 // Open implements plugins.Reader. It reads all records.
+// A copy or a diff therefore needs room for them in TMPDIR.
 func (r *changesReader) Open(ctx context.Context, split plugins.Split, _ plugins.Position) error {
 	if err := r.closeRows(); err != nil {
 		return err

@@ -19,6 +19,9 @@ import (
 //
 // It has none for numeric and bit varying, nor for arrays of smallint, floats, boolean, numeric, timestamps and enums. There it
 // sends NULL, which weft cannot tell from a real one. Only REPLICA IDENTITY FULL prevents that.
+//
+// The old value comes from an earlier record of the run, or else from the target. If the target lacks it or may have missed a
+// change, the run reads the whole topic. A min.compaction.lag.ms above the time between two syncs keeps that rare.
 const (
 	placeholder = "__debezium_unavailable_value"
 	// uuidPlaceholder is the only item in an array of UUIDs.

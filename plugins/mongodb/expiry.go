@@ -10,6 +10,7 @@ import (
 )
 
 // expires reports whether the server deletes old documents by the index.
+// A sync writes an expired document again as long as the source has its row.
 func (x index) expires() bool { return !x.Lifetime.IsZero() }
 
 // hadRows is plugins.TargetInfo.HadRows. A TTL index may have emptied a collection, unless that was created again.

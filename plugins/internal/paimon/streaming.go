@@ -78,6 +78,7 @@ func partitionsOf(files []entry) map[string]bool {
 }
 
 // checkStreamingJobs refuses new files in a partition that a streaming job may have open.
+// It knows jobs only by their commits. So a stopped job looks like an idle one, and a job without a commit is not seen.
 func (w *writer) checkStreamingJobs(ctx context.Context, v *view, added []entry) error {
 	if w.config.OnlyWriter {
 		return nil
