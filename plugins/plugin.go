@@ -88,6 +88,7 @@ const (
 // plan exists (describing, splitting, checking), Columns is nil.
 type Setup struct {
 	// Run is the run id; it is part of the names of everything the run makes.
+	// In a job with many tables it has the form RUN~HASH, with up to 71 characters.
 	Run string
 	// Planned is when the plan was made. It tells a run from an earlier one that
 	// had the same id and whose run folder was deleted. It is the same in all processes

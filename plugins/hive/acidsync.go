@@ -25,6 +25,7 @@ type syncBeginning struct {
 	Loaded map[string]bool `json:"loaded"`
 }
 
+// syncPropertyPrefix begins the table properties in which a transactional table keeps the records of its syncs.
 const syncPropertyPrefix = "weft.synced."
 
 // syncProperty names the property that has the record.

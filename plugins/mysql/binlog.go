@@ -82,6 +82,7 @@ type logPosition struct {
 	gtids string
 }
 
+// gtidsPrefix begins the optional end of a stored position. A position without it continues only on its own server.
 const gtidsPrefix = " gtids="
 
 func (p logPosition) text() cdc.Position {

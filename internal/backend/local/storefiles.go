@@ -32,6 +32,8 @@ type storeFiles struct {
 	ahead *time.Duration
 }
 
+// executions begins the name of each execution of a local run on an object store. Its number is that of the owner in
+// the folder local/, and names the folders mailbox/local-<n>/ and logs/local-<n>/ of the run.
 const executions fsys.Series = "local-"
 
 // clockMargin covers the error of ahead, because stores report whole seconds. So an owner that was watched in vain seems dead.

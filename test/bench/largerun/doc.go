@@ -12,5 +12,6 @@
 //	cluster.go   a ResourceManager that grants every request
 //	store.go     HDFS or an object store in memory, with delays
 //
-// Each case kills the master late in the run. Its successor ends the run and commits.
+// Each case kills the master late in the run. Its successor ends the run and commits. The master has no real client of a
+// cluster, a store or a database. The calls of the workers to the store are counted, but not delayed.
 package main
