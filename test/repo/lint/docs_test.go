@@ -242,7 +242,8 @@ func TestManualNamesNoOldRelease(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if found := release.Find(text); found != nil && filepath.Base(page) != "upgrading.md" {
+		isGenerated := filepath.Base(filepath.Dir(page)) == "reference" // it repeats the help of the program
+		if found := release.Find(text); found != nil && filepath.Base(page) != "upgrading.md" && !isGenerated {
 			t.Errorf("%s says %q: move that to docs/upgrading.md", page, found)
 		}
 	}
