@@ -1,10 +1,13 @@
 package cli
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
 func TestFollowerPrintsOnlyChangesOfItsTarget(t *testing.T) {
@@ -23,6 +26,38 @@ func TestFollowerPrintsOnlyChangesOfItsTarget(t *testing.T) {
 	} {
 		if got := lackNews(c.before, c.now); got != c.want {
 			t.Errorf("from %v to %v:\n%q, want\n%q", c.before.Lacks, c.now.Lacks, got, c.want)
+		}
+	}
+}
+
+func TestUnaskedPartsShareOneNote(t *testing.T) {
+	lack := func(kind, hint string) job.Lack {
+		return job.Lack{Kind: kind, Count: 1, Names: []string{"t.a"}, Hint: hint}
+	}
+	with := func(f remedy.FrontEnd, kind, value string) job.Lack {
+		l := lack(kind, "")
+		l.Hint, l.Advice = f.Spell(remedy.Hint("%s helps", remedy.With.To(value))).Fields()
+		return l
+	}
+	const flags, note = remedy.CommandLine, "\nnote       the target lacks "
+	hidden, indexes := lack(job.LackUnknown, catalogues.UnaskedHint), with(flags, "indexes", "indexes")
+	for _, c := range []struct {
+		list []job.Lack
+		want string
+	}{
+		{[]job.Lack{hidden}, ""},
+		{[]job.Lack{lack(job.LackUnknown, "")}, "\nwarning    the target may lack more: t.a\n"},
+		{[]job.Lack{hidden, indexes}, note + "indexes: t.a (--with indexes adds them to new tables)\n"},
+		{[]job.Lack{lack("views", catalogues.UnaskedHint), with(flags, "checks", "schema"), with(flags, "defaults", "defaults"), indexes},
+			note + "defaults, indexes (--with all adds them to new tables); checks (--with schema helps); views (--missing-sql FILE writes their SQL)\n"},
+		{[]job.Lack{with(remedy.JobFile, "defaults", "defaults"), with(remedy.JobFile, "indexes", "indexes")},
+			note + `defaults, indexes ("createWith": ["all"] in the writer adds them to new tables)` + "\n"},
+		{[]job.Lack{lack(job.LackSchemas, ""), indexes},
+			"\nwarning    the target lacks schemas: t.a" + note + "indexes: t.a (--with indexes adds them to new tables)\n"},
+	} {
+		var b strings.Builder
+		if writeLacks(&b, "lacks", c.list); b.String() != c.want {
+			t.Errorf("%v:\n%q, want\n%q", c.list, b.String(), c.want)
 		}
 	}
 }

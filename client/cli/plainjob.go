@@ -17,7 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// plainJob is what the summary on a terminal says about the job of a run. The zero value says nothing.
+// plainJob is what the summary says about the job of a run. Only a terminal gets rerun. The zero value says nothing.
 type plainJob struct {
 	source, rerun string
 }
@@ -32,19 +32,27 @@ const plainJobTimeout = 5 * time.Second
 
 // describeJob reads the job from the folder of a run. It says nothing if that folder cannot be read.
 func (e *env) describeJob(ctx context.Context, run *client.Run, r *job.Result) plainJob {
+	if run == nil {
+		return plainJob{}
+	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), plainJobTimeout) // a signal may have ended the run
 	defer cancel()
 	masked, err := run.Spec(ctx)
 	if err != nil {
 		return plainJob{}
 	}
+	j := plainJob{source: escapeLineFeeds(sourceText(masked))}
+	if !e.isPlain(e.stdout) {
+		return j
+	}
 	registry, err := plugins.NewRegistry(e.builtIns()...)
 	if err != nil {
-		return plainJob{}
+		return j
 	}
 	spec := (*job.Spec)(masked)
 	facts := jobledger.Options{Spec: spec, Registry: registry, Run: "check"}.Reruns()
-	return plainJob{escapeLineFeeds(sourceText(masked)), rerunSentence(spec, facts, r)}
+	j.rerun = rerunSentence(spec, facts, r)
+	return j
 }
 
 // sourceText names a source without its login, as in db1/shop/orders.

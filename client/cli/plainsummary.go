@@ -17,24 +17,36 @@ import (
 // isPlain reports whether a stream gets the short texts for people. Scripts, logs and -v get all details.
 func (e *env) isPlain(w io.Writer) bool { return !e.verbose && isTerminal(w) }
 
-// plainSummary is the summary for a terminal. Sentences take the place of the lines with the usual counts. All other lines
-// of writeSummary report something special, and stay.
-func plainSummary(r *job.Result, j plainJob) string {
-	var full strings.Builder
-	_ = writeSummary(&full, r) // into memory
-	state, rest, _ := strings.Cut(full.String(), "\n")
-	text, replaced := state+"\n", []string{"bytes", "speed", "splits", "verify"}
-	if hasOnlyCause(r) {
-		return text + "Stopped before reading a row" + j.from() + ".\n" + j.rerunLine()
+// summaryHead begins each summary, with or without a terminal: the line with the state, and one sentence about the rows.
+func summaryHead(r *job.Result, j plainJob) string {
+	text := fmt.Sprintf("%s  %s in %s\n", r.State, r.RunID, time.Duration(r.DurationMillis)*time.Millisecond)
+	switch {
+	case hasOnlyCause(r):
+		return text + "Stopped before reading a row" + j.from() + ".\n"
+	case hasCounts(r):
+		return text + countSentence(r, j.from())
+	case j.source != "":
+		return text + "The source is " + j.source + ".\n"
 	}
-	if r.Rounds == nil && r.Uncounted == "" {
-		text += countSentences(r, j.from())
+	return text
+}
+
+// hasCounts is false for a repeated run, and for one whose counts were lost.
+func hasCounts(r *job.Result) bool { return r.Rounds == nil && r.Uncounted == "" }
+
+// plainSummary is the summary for a terminal. Sentences take the place of the lines with the usual counts. All other lines
+// of summaryDetails report something special, and stay.
+func plainSummary(r *job.Result, j plainJob) string {
+	text, replaced := summaryHead(r, j), []string{"bytes", "speed", "splits", "verify"}
+	if hasOnlyCause(r) {
+		return text + j.rerunLine()
+	}
+	if hasCounts(r) {
+		text += leftOutSentences(r)
 		replaced = append(replaced, "rows", "changes")
 		if r.State == job.StateSucceeded && (len(r.Tables) > 0 || len(r.Outputs) == 1) {
 			replaced = append(replaced, "tables", "output")
 		}
-	} else if j.source != "" {
-		text += "The source is " + j.source + ".\n"
 	}
 	if r.Guarantee != string(plugins.AtLeastOnce) { // only that one lets a retry repeat rows
 		replaced = append(replaced, "guarantee")
@@ -43,7 +55,7 @@ func plainSummary(r *job.Result, j plainJob) string {
 		text += verifiedSentence(r)
 	}
 	text += j.rerunLine()
-	labelled, lists, hasLists := strings.Cut(rest, "\n\n") // the list of tables begins with names, not with labels
+	labelled, lists, hasLists := strings.Cut(summaryDetails(r), "\n\n") // the list of tables begins with names, not with labels
 	for line := range strings.Lines(labelled) {
 		if label, _, _ := strings.Cut(line, " "); !slices.Contains(replaced, label) {
 			text += strings.TrimSuffix(line, "\n") + "\n"
@@ -55,8 +67,8 @@ func plainSummary(r *job.Result, j plainJob) string {
 	return text
 }
 
-// countSentences say what a run has done with the rows.
-func countSentences(r *job.Result, from string) (text string) {
+// countSentence says what a run has done with the rows.
+func countSentence(r *job.Result, from string) (text string) {
 	target := ""
 	if len(r.Tables) > 0 {
 		target = " to " + phrase.Plural(len(r.Tables), "table")
@@ -76,6 +88,11 @@ func countSentences(r *job.Result, from string) (text string) {
 		text = fmt.Sprintf("Synced%s: %s inserted, %s updated, %s deleted, %s unchanged.\n",
 			from+target, rowCount(c.Inserted), withCommas(c.Updated), withCommas(c.Deleted), withCommas(c.Unchanged))
 	}
+	return text
+}
+
+// leftOutSentences count the rows that were read and not written.
+func leftOutSentences(r *job.Result) (text string) {
 	if r.RowsFiltered > 0 {
 		text += fmt.Sprintf("Filtered out %s.\n", rowCount(r.RowsFiltered))
 	}

@@ -77,3 +77,40 @@ func TestPlainProgressLine(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestLogGetsTheSentenceAsItsSecondLine(t *testing.T) {
+	dir := t.TempDir()
+	source, target := write(t, filepath.Join(dir, "orders.csv"), lookedAt), "sqlite:"+filepath.Join(dir, "shop.db")
+	from := " from " + regexp.QuoteMeta(source)
+	copied := `^SUCCEEDED  r in \S+\nCopied 3 rows` + from + ` to orders\.\nrows       3 read, 3 written, 0 dirty, 0 filtered\nbytes `
+	for _, c := range []struct {
+		args []string
+		want string
+	}{
+		{[]string{"copy", source, target + "/orders", "--run-id=r"}, copied},
+		{[]string{"status", "r"}, copied},
+		{[]string{"resume", "r"}, copied},
+		{[]string{"copy", source, target + "/orders"}, `^FAILED  \S+ in \S+\nStopped before reading a row` + from + `\.\n$`},
+		{[]string{"sync", source, target + "/synced", "--key=id"}, `^SUCCEEDED  \S+ in \S+\nSynced` + from + ` to synced: 3 rows inserted, .*\nrows `},
+		{[]string{"copy", target, target + "2", "--run-id=all"}, `^SUCCEEDED  all in \S+\nCopied 6 rows from \S+ to 2 tables\.\ntables `},
+		{[]string{"status", "all", "--table=orders"}, `^table .*\nSUCCEEDED  .*\nCopied 3 rows to orders\.\nrows `},
+	} {
+		if got := weftAt(t, dir, nil, c.args...); !regexp.MustCompile(c.want).MatchString(got.stdout) {
+			t.Errorf("%q prints\n%s%s\nwant %s", c.args, got.stdout, got.stderr, c.want)
+		}
+	}
+}
+
+func TestSentenceNamesNoLogin(t *testing.T) {
+	for config, want := range map[string]string{
+		`{"url": "mysql://etl:sesame@db1/shop?user=etl&password=sesame", "table": "t"}`: "db1/shop/t",
+		`{"url": "jdbc:sqlserver://db1;user=etl;password=sesame;databaseName=shop"}`:    "db1/shop",
+		`{"url": "jdbc:oracle:thin:etl/sesame@//db1/shop"}`:                             "db1/shop",
+		`{"url": "mysql://db1/shop", "customSql": "SELECT 'private'"}`:                  "db1/shop",
+		`{"path": "https://etl:sesame@files/a.csv?token=sesame"}`:                       "files/a.csv",
+	} {
+		if got := sourceText(&client.Spec{Reader: job.Side{Plugin: "any", Config: []byte(config)}}); got != want {
+			t.Errorf("%s is named %q, want %q", config, got, want)
+		}
+	}
+}

@@ -22,8 +22,8 @@ const firstCommands = "ls head copy sync diff run submit status resume accept ui
 
 // mainFlags has the flags that -h shows, for the commands that have many. Any other command shows all but the overrides.
 var mainFlags = map[string]string{
-	"copy":     "table where key append replace upsert incremental new-files partition format error-limit dry-run save submit",
-	"sync":     "table exclude where key by every deletes mask with error-limit dry-run save submit",
+	"copy":     "table exclude where query columns rename mask append replace upsert key incremental new-files with partition format delimiter sheet flatten error-limit dry-run save submit",
+	"sync":     "table exclude where columns rename mask key by every deletes with partition delimiter sheet error-limit dry-run save submit",
 	"diff":     "table exclude where key rows all wait",
 	"cutover":  "dry-run prepare data-only reverse table exclude missing-sql",
 	"run":      "param run-id logical-date planned-time from until fail-on-empty state-dir",
@@ -35,6 +35,29 @@ var mainFlags = map[string]string{
 	"sqoop":    "run-id local dry-run save setting",
 	"datax":    "params run-id cluster state-dir",
 	"flinkx":   "run-id cluster state-dir",
+}
+
+// shortUsages let each main flag of copy and sync fit on one line.
+var shortUsages = map[string]string{
+	"table":       "take only these `TABLES`: names or patterns, with commas",
+	"where":       "take only the rows for which this SQL `CONDITION` is true",
+	"query":       "copy the result of this `SELECT`",
+	"columns":     "take only these `COLUMNS`, in this order",
+	"rename":      "rename columns, each as `OLD=NEW`",
+	"mask":        "hide the values of these `COLUMNS`, each as COLUMN or TABLE.COLUMN",
+	"key":         "the `COLUMNS` that identify a row (default: the primary key)",
+	"incremental": "copy only new rows, found by this growing `COLUMN`",
+	"new-files":   "load only the files that are not loaded yet",
+	"by":          "the `WAY` to find changes: compare (default), log (CDC) or a column",
+	"every":       "repeat the sync at this `INTERVAL`, such as 15m",
+	"deletes":     "the `WAY` for deletes: apply (default), mark (soft delete) or keep",
+	"with":        "also copy `PARTS`: indexes, foreignKeys, defaults, identity or all",
+	"partition":   "partition `KEYS` of the target, such as dt=2026-03-01 or a column",
+	"format":      "write this `FORMAT`: csv, tsv, json, jsonl, xlsx, avro, orc, parquet",
+	"delimiter":   "the `TEXT` between the fields of CSV, such as ';' or '\\t'",
+	"flatten":     "make a column of each key of nested JSON objects",
+	"error-limit": "tolerate up to `N` dirty rows in each table, or N% (default: none)",
+	"save":        "write the job to this `FILE` (.json or .yaml) instead of running it",
 }
 
 // overrides lift a refusal. weft accept has replaced them, so only --help shows them.
@@ -119,7 +142,11 @@ func shortFlags(cmd *cobra.Command, name string) *pflag.FlagSet {
 	all, shown := cmd.LocalFlags(), pflag.NewFlagSet(name, pflag.ContinueOnError)
 	shown.SortFlags = false
 	for flag := range strings.FieldsSeq(mainFlags[name]) {
-		shown.AddFlag(all.Lookup(flag))
+		short := *all.Lookup(flag)
+		if name == "copy" || name == "sync" {
+			short.Usage = cmp.Or(shortUsages[flag], short.Usage)
+		}
+		shown.AddFlag(&short)
 	}
 	if mainFlags[name] == "" {
 		all.VisitAll(func(flag *pflag.Flag) {

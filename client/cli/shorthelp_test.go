@@ -46,3 +46,21 @@ func TestFirstHelpNamesEachCommand(t *testing.T) {
 		}
 	}
 }
+
+func TestShortHelpHasTheFlagsOfNewcomers(t *testing.T) {
+	for command, flags := range map[string]string{
+		"copy": "columns with flatten query exclude mask delimiter sheet",
+		"sync": "columns with exclude mask delimiter sheet",
+	} {
+		help := weft(t, nil, command, "-h")
+		for flag := range strings.FieldsSeq(flags) {
+			help.want(t, 0, " --"+flag+" ")
+		}
+		_, list, _ := strings.Cut(help.stdout, "Flags:\n")
+		list, _, _ = strings.Cut(list, "\n\n")
+		if got, want := strings.Count(list, "\n")+1, len(strings.Fields(mainFlags[command])); got != want {
+			t.Errorf("%s -h takes %d lines for %d flags:\n%s", command, got, want, list)
+		}
+		weft(t, nil, command, "--help").want(t, 0, "a date keeps its year")
+	}
+}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -138,13 +137,14 @@ func (e *env) printResult(ctx context.Context, run *client.Run, r *job.Result) e
 	if e.output != "text" {
 		return e.printObject(r)
 	}
-	if e.isPlain(e.stdout) {
-		return e.printText("summary", plainSummary(r, e.describeJob(ctx, run, r)))
+	j := e.describeJob(ctx, run, r)
+	switch {
+	case e.isPlain(e.stdout):
+		return e.printText("summary", plainSummary(r, j))
+	case hasOnlyCause(r):
+		return e.printText("summary", summaryHead(r, j))
 	}
-	if hasOnlyCause(r) {
-		return e.printText("summary", fmt.Sprintf("%s  %s in %s\n", r.State, r.RunID, time.Duration(r.DurationMillis)*time.Millisecond))
-	}
-	return writeSummary(e.mask.Writer(e.stdout), r)
+	return e.printText("summary", summaryHead(r, j)+summaryDetails(r))
 }
 
 // hasOnlyCause reports whether a run has failed before it read a row, and its tables add nothing to its cause.
@@ -159,11 +159,10 @@ func hasOnlyCause(r *job.Result) bool {
 // maxOutputs is how many outputs a summary names.
 const maxOutputs = 5
 
-// writeSummary prints how a run ended, for people.
-func writeSummary(w io.Writer, r *job.Result) error {
+// summaryDetails are the lines of a summary below its head. Scripts may read them, so they keep their labels and their order.
+func summaryDetails(r *job.Result) string {
 	var b strings.Builder
 	took := time.Duration(r.DurationMillis) * time.Millisecond
-	fmt.Fprintf(&b, "%s  %s in %s\n", r.State, r.RunID, took)
 	if len(r.Tables) > 0 {
 		fmt.Fprintf(&b, "tables     %s\n", tableCounts(r.Tables))
 	}
@@ -226,10 +225,7 @@ func writeSummary(w io.Writer, r *job.Result) error {
 		writeTables(&b, r.RunID, r.Tables, shownTables)
 	}
 	writeLacks(&b, "lacks", r.Lacks)
-	if _, err := io.WriteString(w, b.String()); err != nil {
-		return fmt.Errorf("print summary: %w", err)
-	}
-	return nil
+	return b.String()
 }
 
 // writeCounts says how much was moved.

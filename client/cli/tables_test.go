@@ -407,12 +407,9 @@ func TestTenThousandTablesStayReadable(t *testing.T) {
 		report.Checks = append(report.Checks, client.CheckResult{Grade: "WARN", Warning: w})
 		warnings.Add(w)
 	}
-	var summary, checks strings.Builder
-	if err := writeSummary(&summary, r); err != nil {
-		t.Fatal(err)
-	}
+	var checks strings.Builder
 	writeChecks(&checks, report.Checks)
-	for _, text := range []string{summary.String(), checks.String()} {
+	for _, text := range []string{summaryDetails(r), checks.String()} {
 		if lines := strings.Count(text, "\n"); lines > 45 || !strings.Contains(text, "likewise 999 more tables: shop_18, ") {
 			t.Errorf("%d lines:\n%s", lines, text)
 		}

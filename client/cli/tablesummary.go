@@ -132,7 +132,7 @@ func (e *env) showTables(ctx context.Context, run *client.Run) error {
 	}
 	t := tables[0]
 	fmt.Fprintf(&b, "table %s -> %s\n", oneLine(t.Table), oneLine(t.Target))
-	_ = writeSummary(&b, t.Result) // into memory
+	b.WriteString(summaryHead(t.Result, plainJob{}) + summaryDetails(t.Result)) // the line above names the source
 	for _, w := range t.Warnings {
 		b.WriteString(lineOf(plugins.Warn, w).String())
 	}

@@ -36,8 +36,7 @@ func TestCopyNamesWhatItLacks(t *testing.T) {
 		renamed := dbrig.NewJob(t, dbrig.Settings{"reader": source.Side(dbrig.Settings{"table": "t"}), "transform": dbrig.Settings{"rename": dbrig.Settings{"old": "new"}},
 			"writer": newDatabase(t).Side(dbrig.Settings{"table": "t", "create": "missing", "createWith": []string{"key", "indexes", "defaults"}})})
 		for verb, out := range map[string]string{"would lack": plan(renamed), "lacks": renamed.Run()} {
-			want := fmt.Sprintf("\n\nwarning    the target %[1]s triggers: t.bump\nwarning    the target %[1]s checks: t.%[2]s\nwarning    the target %[1]s generated columns: t.twice\n"+
-				"           = --missing-sql FILE writes the reason and the SQL of each into a file to edit\n", verb, check)
+			want := fmt.Sprintf("\n\nnote       the target %s triggers, checks, generated columns (--missing-sql FILE writes their SQL)\n", verb)
 			if !strings.HasSuffix(out, want) {
 				t.Errorf("the output does not end with %s:\n%s", want, out)
 			}
@@ -56,6 +55,25 @@ func TestCatalogueThatHidesTriggersIsNamed(t *testing.T) {
 	source.User = "reader"
 	source.Exec("CREATE USER IF NOT EXISTS reader IDENTIFIED BY 'test'", "GRANT SELECT ON "+source.Name+".* TO reader")
 	copyLacks(source, dbrig.NewSQLite(t), []string{"unknown: the source shows its triggers only to an account with the privilege TRIGGER"})
+}
+
+func TestFirstCopyWarnsOnlyOfWhatIsAskedForOrLosesRows(t *testing.T) {
+	source := dbrig.NewMariaDB(t).Exec("CREATE TABLE c (id int AUTO_INCREMENT PRIMARY KEY, n int DEFAULT 1)",
+		"CREATE TABLE o (id int PRIMARY KEY, c int, FOREIGN KEY (c) REFERENCES c (id))")
+	source.Exec("CREATE USER IF NOT EXISTS reader IDENTIFIED BY 'test'", "GRANT SELECT ON "+source.Name+".* TO reader").User = "reader"
+	user := dbrig.NewUser(t, nil)
+	says := func(target *dbrig.Database, text string, flags ...string) string {
+		return user.Says(0, text, append([]string{"copy", source.URL(), target.URL()}, flags...)...)
+	}
+	whole := dbrig.NewPostgres(t)
+	plain := says(dbrig.NewPostgres(t), "the target lacks foreign keys, defaults, sequences, indexes (--with all adds them to new tables)")
+	if out := plain + says(whole, "SUCCEEDED", "--with=all"); strings.Contains(strings.ToLower(out), "warn") || strings.Count(out, "lack") != 1 {
+		t.Errorf("want one note and no warning:\n%s", out)
+	}
+	says(whole, "the target may lack more: the source shows its triggers", "--with=schema", "--replace")
+	if out := says(dbrig.NewSQLite(t), "columns: c.n", "--drop=c.n"); !strings.Contains(out, "warning    the target lacks columns") {
+		t.Errorf("want a warning of the column:\n%s", out)
+	}
 }
 
 func TestCatalogueThatCannotBeReadFailsNoCopy(t *testing.T) {

@@ -22,7 +22,7 @@ func refuses(d *dbrig.Database, statements ...string) {
 func TestEnumsOfMySQLFollowTheirMembers(t *testing.T) {
 	source, target := dbrig.NewMariaDB(t), dbrig.NewPostgres(t)
 	source.Exec("CREATE TABLE t (id int PRIMARY KEY, size enum('s','it''s l') DEFAULT 's', CHECK (size <> 's' OR id < 9))", "INSERT INTO t VALUES (1, 'it''s l'), (2, 's')",
-		"CREATE TABLE keyed (size enum('b','a') PRIMARY KEY)").SyncSays(target, 0, "lacks enums: keyed.size, t.size", "--with", "all")
+		"CREATE TABLE keyed (size enum('b','a') PRIMARY KEY)").SyncSays(target, 0, "enums (--with schema translates the simple ones)", "--with", "all")
 	for _, step := range [][2]string{{"'s','it''s l'", `{s,"it's l"}`}, {"'xs','s','m','n','it''s l','xl'", `{xs,s,m,n,"it's l",xl}`}, {"'it''s l','m','s'", `{"it's l",m,s}`}} {
 		source.Exec("ALTER TABLE t MODIFY size enum("+step[0]+") DEFAULT 's'", "REPLACE INTO t VALUES (3, 2)").SyncSays(target, 0, "it is part of a key", "--with", "schema")
 		target.Expect("SELECT enum_range(size) FROM t WHERE id = 1", step[1])
