@@ -414,7 +414,7 @@ func TestTenThousandTablesStayReadable(t *testing.T) {
 			t.Errorf("%d lines:\n%s", lines, text)
 		}
 	}
-	ran{stdout: summary.String()}.want(t, 0, "10000: 8000 succeeded, 2000 failed", "... and 9980 more tables", "... and 991 more")
+	ran{stdout: summaryDetails(r)}.want(t, 0, "10000: 8000 succeeded, 2000 failed", "... and 9980 more tables", "... and 991 more")
 	if kept := warnings.List(); len(kept) > 101 || !strings.Contains(fmt.Sprint(kept), "more tables have warnings") {
 		t.Errorf("%d warnings", len(kept))
 	}

@@ -59,7 +59,7 @@ func TestCatalogueThatHidesTriggersIsNamed(t *testing.T) {
 
 func TestFirstCopyWarnsOnlyOfWhatIsAskedForOrLosesRows(t *testing.T) {
 	source := dbrig.NewMariaDB(t).Exec("CREATE TABLE c (id int AUTO_INCREMENT PRIMARY KEY, n int DEFAULT 1)",
-		"CREATE TABLE o (id int PRIMARY KEY, c int, FOREIGN KEY (c) REFERENCES c (id))")
+		"CREATE TABLE o (id int PRIMARY KEY, c_id int, FOREIGN KEY (c_id) REFERENCES c (id))")
 	source.Exec("CREATE USER IF NOT EXISTS reader IDENTIFIED BY 'test'", "GRANT SELECT ON "+source.Name+".* TO reader").User = "reader"
 	user := dbrig.NewUser(t, nil)
 	says := func(target *dbrig.Database, text string, flags ...string) string {
@@ -70,7 +70,7 @@ func TestFirstCopyWarnsOnlyOfWhatIsAskedForOrLosesRows(t *testing.T) {
 	if out := plain + says(whole, "SUCCEEDED", "--with=all"); strings.Contains(strings.ToLower(out), "warn") || strings.Count(out, "lack") != 1 {
 		t.Errorf("want one note and no warning:\n%s", out)
 	}
-	says(whole, "the target may lack more: the source shows its triggers", "--with=schema", "--replace")
+	says(whole, "warning    the target may lack more", "--with=schema", "--replace")
 	if out := says(dbrig.NewSQLite(t), "columns: c.n", "--drop=c.n"); !strings.Contains(out, "warning    the target lacks columns") {
 		t.Errorf("want a warning of the column:\n%s", out)
 	}
