@@ -75,8 +75,16 @@ func (e *env) explanationOf(word string) string {
 	}
 	for _, entry := range errcode.Table() {
 		if strings.EqualFold(word, entry.Code) {
-			return fmt.Sprintf("%s: %s\n\nWhat to do: %s\nExit code:  %d\n", entry.Code, entry.Meaning, entry.Remedy, entry.Exit)
+			return explanationOfCode(entry)
 		}
 	}
 	return ""
+}
+
+func explanationOfCode(entry errcode.Entry) string {
+	text := fmt.Sprintf("%s: %s\n\nWhat to do: %s\nExit code:  %s\n", entry.Code, entry.Meaning, entry.Remedy, entry.ExitText())
+	if details := entry.Details(); details != "" {
+		text += "\n" + details
+	}
+	return text
 }

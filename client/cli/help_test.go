@@ -8,8 +8,10 @@ import (
 
 func TestHelpExplainsCodesAndTopics(t *testing.T) {
 	for _, entry := range errcode.Table() {
-		weft(t, nil, "help", entry.Code).want(t, 0, entry.Meaning, entry.Remedy)
+		weft(t, nil, "help", entry.Code).want(t, 0, entry.Meaning, entry.Remedy, entry.Details())
 	}
+	weft(t, nil, "help", errcode.Checkpoint).want(t, 0, "weft accept RUN")
+	weft(t, nil, "help", errcode.MassDelete).want(t, 0, "2, or 1 if")
 	for word, text := range map[string]string{"locations": "WEFT_SOURCE_PASSWORD", "files": "--skip-rows", "masks": "--mask-key", "retries": "--run-id", "e3006": "E3006", "copy": "--upsert"} {
 		weft(t, nil, "help", word).want(t, 0, text)
 	}

@@ -3,17 +3,13 @@
 package targets
 
 import (
-	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/test/rig/dbrig"
+	"github.com/weft-hadoop/weft/test/repo/reference"
 )
 
 func TestDeclarations(t *testing.T) {
@@ -51,8 +47,8 @@ func checkDeclarations(t *testing.T, target *target) {
 		deliveries[i] = strings.Join(modesOf[text], ", ") + " | " + text
 	}
 	if target.kind != "" {
-		checkTable(t, "../../docs/reference/guarantees.md", target.kind, deliveries)
-		checkTable(t, "../../docs/reference/ledger.md", target.kind, ledgers)
+		checkTable(t, "guarantees.txt", target.kind, deliveries)
+		checkTable(t, "ledgers.txt", target.kind, ledgers)
 	}
 }
 
@@ -101,36 +97,25 @@ func describeLedger(d plugins.Delivery) string {
 	return ownName.ReplaceAllString(d.Ledger, "`$0`")
 }
 
-// markedTable has the rows of the table as its second group.
-var markedTable = regexp.MustCompile(`(?s)(<!-- test/targets writes this table -->\n\n[^\n]*\n[^\n]*\n)(.*?)(\n<!-- end of table -->)`)
-
-// checkTable compares the rows of one kind of target with those of a page. With WEFT_REWRITE it changes the page.
-func checkTable(t *testing.T, page, kind string, want []string) {
-	text := string(dbrig.Must(os.ReadFile(page))(t))
-	parts := markedTable.FindStringSubmatch(text)
-	if parts == nil {
-		t.Fatalf("%s has no table of targets", page)
-	}
+// checkTable compares the rows of one kind of target with those in a file of testdata. With WEFT_REWRITE it changes the file.
+// make generate puts these files into docs/reference/targets.md, so that it needs no server.
+func checkTable(t *testing.T, name, kind string, want []string) {
+	path := "test/targets/testdata/" + name
+	old := reference.Read(t, path)
 	var kinds []string
 	var table string
 	for _, x := range targets {
 		kinds = appendNew(kinds, x.kind)
 	}
 	for _, k := range kinds {
-		for line := range strings.Lines(parts[2]) {
+		for line := range strings.Lines(old) {
 			if k != kind && strings.HasPrefix(line, "| "+k+" |") {
 				table += line
 			}
 		}
 		for i := 0; k == kind && i < len(want); i++ {
-			table += fmt.Sprintf("| %s | %s |\n", kind, want[i])
+			table += reference.Row(kind, want[i])
 		}
 	}
-	switch {
-	case table == parts[2]:
-	case os.Getenv("WEFT_REWRITE") == "":
-		t.Errorf("%s has other rows than the target declares; WEFT_REWRITE=1 writes them (-page +declared):\n%s", page, cmp.Diff(parts[2], table))
-	default:
-		must(t, os.WriteFile(page, []byte(strings.Replace(text, parts[0], parts[1]+table+parts[3], 1)), 0o644))
-	}
+	reference.WantCurrent(t, path, table)
 }

@@ -142,16 +142,16 @@ func (f *figures) ofRun() []byte {
 	}
 	t.family("weft_run_exit_code", "gauge", "The exit code of the run; 0 while it is active.").sample(float64(f.exitCode))
 	t.family("weft_run_duration_seconds", "gauge", "The time since the run began or was last continued.").sample(f.ElapsedSeconds)
-	t.family("weft_run_progress_ratio", "gauge", "The estimated share of the work that is done.").sample(max(f.Percent, 0) / 100)
+	t.family("weft_run_progress_ratio", "gauge", "The estimated share of the work that is done, from 0 to 1.").sample(max(f.Percent, 0) / 100)
 	t.family("weft_run_report_timestamp_seconds", "gauge", "When these figures were taken; after a run, its end.").sample(seconds(f.at))
-	t.family("weft_rows_total", "counter", "Rows of the run.").rows(f.Counters, f.changes)
+	t.family("weft_rows_total", "counter", "Rows of the run. Only a sync has inserted, updated, deleted and unchanged rows.").rows(f.Counters, f.changes)
 	t.family("weft_bytes_total", "counter", "Bytes that the run has read and written.").stages(float64(f.BytesRead), float64(f.BytesWritten))
-	f.dirtyRows(t.family("weft_dirty_rows_total", "counter", "Dirty rows of the run, by their code."))
-	t.family("weft_stage_wait_seconds_total", "counter", "How long each stage has waited for the other, in all slots.").stages(f.ReaderWaitSeconds, f.WriterWaitSeconds)
-	t.family("weft_splits", "gauge", "Splits of the run.").sample(float64(f.SplitsDone), "state", "done").
+	f.dirtyRows(t.family("weft_dirty_rows_total", "counter", "Dirty rows of the run, by their code. The code is any while the run is active, or if the codes are not known."))
+	t.family("weft_stage_wait_seconds_total", "counter", "How long each stage has waited for the other, in all slots; 0 if a client reports the run.").stages(f.ReaderWaitSeconds, f.WriterWaitSeconds)
+	t.family("weft_splits", "gauge", "Splits of the run, which are the parts of the source that are read in parallel.").sample(float64(f.SplitsDone), "state", "done").
 		sample(float64(f.SplitsRunning), "state", "running").sample(float64(max(f.Splits-f.SplitsDone-f.SplitsRunning, 0)), "state", "open")
 	t.family("weft_split_attempts_total", "counter", "Attempts of all splits.").sample(float64(f.SplitAttempts))
-	t.family("weft_am_attempt", "gauge", "The number of masters that the run has had.").sample(float64(f.Attempt))
+	t.family("weft_am_attempt", "gauge", "The number of ApplicationMasters, or local processes, that the run has had.").sample(float64(f.Attempt))
 	t.family("weft_containers", "gauge", "Containers that the run has.").sample(float64(f.Containers))
 	log := cmp.Or(f.log, &changelog.Report{})
 	t.log(log)
@@ -190,7 +190,7 @@ func (t *text) log(r *changelog.Report) {
 		}
 		return float64(*left)
 	}
-	t.family("weft_log_delay_seconds", "gauge", "How long the oldest change of the source's log has waited.").sample(r.DelaySeconds())
+	t.family("weft_log_delay_seconds", "gauge", "The replication lag: how long the oldest change of the source's log has waited.").sample(r.DelaySeconds())
 	t.family("weft_log_retained_bytes", "gauge", "The log that the source keeps.").sample(float64(r.RetainedBytes), "slot", r.Slot)
 	t.family("weft_log_left_bytes", "gauge", "The log that may be written before the position is lost; -1 without a limit.").sample(orUnlimited(r.LeftBytes))
 	t.family("weft_log_left_seconds", "gauge", "The time after the run in which the log is kept; -1 without a limit.").sample(orUnlimited(r.LeftSeconds))
@@ -199,7 +199,7 @@ func (t *text) log(r *changelog.Report) {
 // comparedTables counts all tables, and gives the first ones a series each.
 func (t *text) comparedTables(tables []changelog.ComparedTable, most int) {
 	t.family("weft_log_compared_tables", "gauge", "Tables that a sync by log reads whole again and again.").sample(float64(len(tables)))
-	t.family("weft_table_compared", "gauge", "1 if a sync by log reads the table whole again and again.")
+	t.family("weft_table_compared", "gauge", "1 if a sync by log reads the table whole again and again. The reason is compared_code of the JSON output.")
 	for _, table := range tables[:min(len(tables), most)] {
 		t.sample(1, "table", table.Table, "reason", table.Code)
 	}
@@ -252,7 +252,7 @@ func (f *figures) shownTables() []job.TableResult {
 // ofSuccesses returns the times of the last successes that are known; the oldest, if there are too many tables.
 func (f *figures) ofSuccesses() []byte {
 	t, s := &text{job: f.job}, f.successes
-	if t.family("weft_last_success_timestamp_seconds", "gauge", "The end of the job's last successful run."); !s.Job.IsZero() {
+	if t.family("weft_last_success_timestamp_seconds", "gauge", "The end of the job's last successful run; absent before the first. A failed run does not erase it."); !s.Job.IsZero() {
 		t.sample(seconds(s.Job))
 	}
 	t.family("weft_table_last_success_timestamp_seconds", "gauge", "The end of the last run in which the table has succeeded.")

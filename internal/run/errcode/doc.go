@@ -1,8 +1,8 @@
 // Package errcode turns every error into what the user sees: a code such as E3002, the
 // message, what to do, and the exit code of the program.
 //
-// Table lists all codes. docs/reference/codes.md shows the same table, and a test compares the
-// two. The meaning of a code never changes, because scripts may depend on it.
+// Table lists all codes, and the folder details explains some of them further. weft help CODE and
+// docs/reference/codes.md show both. The meaning of a code never changes, because scripts may depend on it.
 //
 //	2xxx  the job, its variables and the site settings; nothing was changed
 //	3xxx  source and target

@@ -151,7 +151,7 @@ func Table() []Entry {
 		{Interrupted, ExitInterrupted, "ended by Ctrl-C", "run again; accepted rows are not moved twice"},
 		{Terminated, ExitTerminated, "ended by SIGTERM", "run again; accepted rows are not moved twice"},
 		{Attempts, ExitFailed, "a split failed too often, or too many containers failed in a row", "read the message of the last attempt"},
-		{Checkpoint, ExitFailed, "the stored state of the run cannot be read or used", "nothing was changed; weft resume RUN --from-scratch starts again from the beginning"},
+		{Checkpoint, ExitFailed, "the run would overwrite newer rows or add its rows twice, or its stored state cannot be used", "follow the hint: --allow-older loads an older day all the same, and weft resume RUN --from-scratch starts a damaged run again"},
 		{Version, ExitFailed, "the run folder belongs to another version of weft", "continue with that version, or use a new --run-id"},
 		{Gone, ExitFailed, "rows that the run had written are gone from its target", "restore them and resume, or weft resume RUN --from-scratch"},
 		{Unfinished, ExitFailed, "an unfinished run has already written some of these rows into the target", "weft resume continues that run; for a database, --give-up RUN starts a new one and keeps the old rows"},

@@ -1,10 +1,7 @@
 package errcode
 
 import (
-	"fmt"
-	"os"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
@@ -32,35 +29,6 @@ func TestTable(t *testing.T) {
 		}
 	}
 }
-
-// docs/reference/codes.md shows the table. WEFT_REWRITE=1 writes it anew.
-func TestCodesAreDocumented(t *testing.T) {
-	var b strings.Builder
-	b.WriteString("# Error codes\n\nEvery error that weft shows has a code; codes never change their meaning. The exit code of the program follows from it, but 2 becomes 1 if the run may have changed its target.\n\n")
-	b.WriteString("| code | exit | meaning | what to do |\n| --- | --- | --- | --- |\n")
-	for _, e := range Table() {
-		fmt.Fprintf(&b, "| %s | %d | %s | %s |\n", e.Code, e.Exit, cell(e.Meaning), cell(e.Remedy))
-	}
-	b.WriteString("\n## Exit codes\n\nA run that fails has a non-zero exit status.\n\n| code | meaning |\n| --- | --- |\n")
-	for _, e := range ExitMeanings() {
-		fmt.Fprintf(&b, "| %d | %s |\n", e.Code, cell(e.Meaning))
-	}
-	const path = "../../../docs/reference/codes.md"
-	if os.Getenv("WEFT_REWRITE") != "" {
-		if err := os.WriteFile(path, []byte(b.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	got, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(got) != b.String() {
-		t.Errorf("%s is not the table; WEFT_REWRITE=1 go test ./internal/run/errcode writes it", path)
-	}
-}
-
-func cell(s string) string { return strings.NewReplacer("|", `\|`, "${}", "`${}`").Replace(s) }
 
 // A run's exit code is the same whether it is told by its reason in the
 // result or by its error's code.

@@ -142,7 +142,7 @@ func TestPluginsConform(t *testing.T) {
 		if !mentions(t, dir, "plugintest.Check") {
 			t.Errorf("%s never calls plugintest.Check", dir)
 		}
-		for _, need := range []string{"README.md", "sample.json", "config.go"} {
+		for _, need := range []string{"sample.json", "config.go"} {
 			if _, err := os.Stat(filepath.Join(dir, need)); err != nil {
 				t.Errorf("%s has no %s", dir, need)
 			}

@@ -1,0 +1,46 @@
+package errcode
+
+import (
+	"strconv"
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/repo/reference"
+)
+
+func TestReferenceOfCodes(t *testing.T) {
+	page := reference.NewPage("codes.md", "Error codes and exit codes", "the table of codes in `internal/run/errcode`")
+	page.Add("Each error has a code, such as E3006, and a code never changes its meaning. `weft help E3006` prints what this page says about it.")
+	page.Add("## Exit codes", tableOfExitCodes())
+	page.Add("## Error codes", "The exit code 2 promises that nothing was changed. So a run that has begun to write ends with 1 instead. "+
+		"For example, a sync that is refused after it has compared the rows ends with 1.", tableOfErrorCodes())
+	page.Add("## Details")
+	for _, e := range Table() {
+		if e.Details() != "" {
+			page.Add("### "+e.Code, reference.Block("text", e.Details()))
+		}
+	}
+	page.WantCurrent(t)
+}
+
+func tableOfExitCodes() string {
+	var rows []string
+	for _, e := range ExitMeanings() {
+		rows = append(rows, reference.Row(strconv.Itoa(e.Code), reference.Escape(e.Meaning)))
+	}
+	return reference.Table("exit code | meaning", rows...)
+}
+
+func tableOfErrorCodes() string {
+	var rows []string
+	for _, e := range Table() {
+		code, exit := e.Code, strconv.Itoa(e.Exit)
+		if e.Details() != "" {
+			code = reference.Link(code, code)
+		}
+		if exit != e.ExitText() {
+			exit += " or 1"
+		}
+		rows = append(rows, reference.Row(code, exit, reference.Escape(e.Meaning), reference.Escape(e.Remedy)))
+	}
+	return reference.Table("code | exit code | meaning | what to do", rows...)
+}
