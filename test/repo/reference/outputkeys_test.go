@@ -9,22 +9,52 @@ import (
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/backend/monitor"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// printedObject is a section of the page.
+type printedObject struct {
+	of    reflect.Type
+	title string
+	// path is where the output has the object. Its inner objects get their headings from it.
+	path, intro string
+}
+
+var printedObjects = []printedObject{
+	{reflect.TypeFor[job.Result](), "The result of a run", "", "Each command that runs a job prints this object, and so does `weft status` for a run that has ended."},
+	{reflect.TypeFor[backend.Status](), "The status of an active run", "status.", "`weft status` prints this object while a run is active, and `--progress json` prints lines with most of its keys. " +
+		"In the headings below, `status` stands for this object."},
+	{reflect.TypeFor[errcode.Report](), "An error", "error.", "A command that fails without a result prints this object under the key `error`, beside `exit_code` and `retry`."},
+	{reflect.TypeFor[monitor.Notice](), "A notice for a webhook", "notice.", "weft posts this object to a webhook. It never has the text of an error, because that may contain values of rows."},
+	{reflect.TypeFor[client.Question](), "weft accept", "questions[].", "The command prints `run_id`, and these objects in the list `questions`. If you give an answer, it also prints `answer`."},
+	{reflect.TypeFor[client.Connection](), "weft connections", "connections[].", "The command prints these objects in the list `connections`."},
+	{reflect.TypeFor[client.Summary](), "weft list", "runs[].", "The command prints these objects in the list `runs`."},
+	{reflect.TypeFor[client.Load](), "weft loads", "loads[].", "The command prints these objects in the list `loads`."},
+	{reflect.TypeFor[client.GivenAnswer](), "weft loads: answers", "answers[].", "The list `answers` has the answers that people have given with `weft accept`."},
+	{reflect.TypeFor[client.NoticeReceiver](), "weft notices", "receivers[].", "The command prints these objects in the list `receivers`."},
+	{reflect.TypeFor[plugins.Delivery](), "weft plan", "delivery.", "A plan has this object under the key `delivery`. It says when the rows become visible in the target."},
+	{reflect.TypeFor[client.Retirement](), "weft retire", "", "The command prints this object."},
+	{reflect.TypeFor[client.Schedule](), "weft schedule", "schedule.", "The command prints this object under the key `schedule`, or a list of them under `schedules`. With `--remove` it prints `removed`."},
+}
+
 // The doc comments of the printed types are the text of this page. So they must make sense to a user.
 func TestReferenceOfOutputKeys(t *testing.T) {
 	w := &keyWriter{sources: &sources{t, map[string][]*ast.GenDecl{}}, headings: map[reflect.Type]string{},
 		page: NewPage("output-keys.md", "Keys of the JSON output", "the JSON tags and the comments of the printed types")}
-	w.page.Add("These are the keys that `-o json` prints. They stay, but a later release may add keys and values. " +
-		"A key that is marked *optional* is absent if it would be empty, false or 0. [Output](../topics/output.md) shows how to use them in a script.")
-	w.addRoot(reflect.TypeFor[job.Result](), "The result of a run", "Each command that runs a job prints this object, and so does `weft status` for a run that has ended.", "")
-	w.addRoot(reflect.TypeFor[backend.Status](), "The status of an active run", "`weft status` prints this object while a run is active. `--progress json` prints lines with most of its keys.", "status ")
-	w.addRoot(reflect.TypeFor[errcode.Report](), "An error", "A command that fails without a result prints this object under the key `error`.", "error.")
-	w.addRoot(reflect.TypeFor[plugins.Delivery](), "The delivery of a plan", "`weft plan` prints this object under the key `delivery`. It says when the rows become visible in the target.", "delivery.")
+	var contents string
+	for _, o := range printedObjects {
+		contents += "- " + Link(o.title, o.title) + "\n"
+	}
+	w.page.Add("These are the keys that `-o json` prints. They stay, but a later release may add keys and values. "+
+		"An *optional* key is absent if it would be empty, false or 0. [Output](../topics/output.md) shows how to use the keys in a script.", contents)
+	for _, o := range printedObjects {
+		w.addObject(o)
+	}
 	w.page.WantCurrent(t)
 }
 
@@ -37,13 +67,14 @@ type keyWriter struct {
 	waiting []reflect.Type
 }
 
-func (w *keyWriter) addRoot(of reflect.Type, title, intro, prefix string) {
-	w.page.Add("## "+title, intro, Table(keyHeader, w.rows(of, title, prefix)...))
+func (w *keyWriter) addObject(o printedObject) {
+	w.page.Add("## "+o.title, o.intro, Table(keyHeader, w.rows(o.of, o.title, o.path)...))
 	for len(w.waiting) > 0 {
 		next := w.waiting[0]
 		w.waiting = w.waiting[1:]
 		heading := w.headings[next]
-		if w.page.Add("### " + heading); next.Kind() == reflect.Struct {
+		w.page.Add("### " + heading)
+		if next.Kind() == reflect.Struct {
 			w.page.Add(Table(keyHeader, w.rows(next, heading, strings.Trim(heading, "`")+".")...))
 		} else {
 			w.page.Add(w.values(next)...)
