@@ -15,7 +15,7 @@ type Question struct {
 	RunID string `json:"run_id"`
 	// Cause is the message of the refusal.
 	Cause string `json:"cause"`
-	// IsLocal is set by [Run.Accept] if only the runs with this state folder find the answer.
+	// IsLocal is set after an answer that only the runs with this state folder find.
 	IsLocal bool `json:"only_in_state_folder,omitempty"`
 	// Answered is the name of the answer that a person has given since the run has asked. It is empty for an open question.
 	Answered string `json:"answered,omitempty"`

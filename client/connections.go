@@ -17,12 +17,15 @@ func (c *Client) Tables(ctx context.Context, where string) (tables []plugins.Tab
 
 // Connection is a server with its login, under a name in a site file. It has no secret.
 type Connection struct {
+	// Name is what commands and jobs call the connection.
 	Name string `json:"name"`
-	// Plugin knows the URL. It is empty if there is none.
+	// Plugin is the plugin that knows the URL. It is empty if there is none.
 	Plugin string `json:"plugin"`
-	URL    string `json:"url"`
-	// Password is a reference, or empty.
-	Password    string `json:"password,omitempty"`
+	// URL is the address of the server.
+	URL string `json:"url"`
+	// Password is a reference to the password, or empty.
+	Password string `json:"password,omitempty"`
+	// Description is a note for people.
 	Description string `json:"description,omitempty"`
 	// Origin is the file and the line that define it.
 	Origin string `json:"origin"`

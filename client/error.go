@@ -32,7 +32,7 @@ type Error struct {
 	cause error
 }
 
-// Facts are described in docs/reference/output.md, under the key facts.
+// Facts are described in docs/reference/output-keys.md, under the key facts.
 type Facts = job.Facts
 
 // Retry tells a scheduler what the same call would achieve after a failure. An Error and a Result have it.

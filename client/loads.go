@@ -13,6 +13,7 @@ type Load struct {
 	// Table is the table of a job with many tables. Part is the partition or the folder, if the ledger serves several.
 	Table string `json:"table,omitempty"`
 	Part  string `json:"part,omitempty"`
+	// RunID is the run that has made the load, and Job the name of its job.
 	RunID string `json:"run_id"`
 	Job   string `json:"job"`
 	// Mode is copy, append, upsert, replace or sync.
@@ -20,7 +21,8 @@ type Load struct {
 	// State is open, committing, committed, rolled back, aborted or given up. The run of an open load is active, or has failed.
 	State string `json:"state"`
 	// Changed is when the load has got that state.
-	Changed     time.Time `json:"changed"`
+	Changed time.Time `json:"changed"`
+	// LogicalDate is the date or time for which a scheduler has run the job.
 	LogicalDate time.Time `json:"logical_date,omitzero"`
 	// RowsWritten is 0 before the commit. Range describes the rows of an incremental load.
 	RowsWritten int64  `json:"rows_written"`
@@ -39,7 +41,7 @@ type GivenAnswer struct {
 	// Table and Part name the table and the partition for which the answer was given.
 	Table string `json:"table,omitempty"`
 	Part  string `json:"part,omitempty"`
-	// RunID is the run that has asked.
+	// RunID is the run that has asked, and Job the name of its job.
 	RunID string `json:"run_id"`
 	Job   string `json:"job"`
 	// Kind is the kind of the question. Answer is the name of the answer, and Effect what the person was told about it.

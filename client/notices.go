@@ -9,16 +9,17 @@ import (
 
 // NoticeReceiver describes a receiver of notices. It has no secret.
 type NoticeReceiver struct {
+	// Name is the key of the receiver in the setting notices.
 	Name string `json:"name"`
 	// Format is webhook, slack, dingtalk, feishu, wecom or mail.
 	Format string `json:"format"`
 	// To has the addresses of mail, the host of a webhook, or the reference to a secret URL.
 	To string `json:"to"`
-	// Events are some of failure, recovery, dirty and schema.
+	// Events are some of failure, recovery, dirty, drift and schema.
 	Events []string `json:"events"`
 	// InJob is false for a receiver of a site file.
 	InJob bool `json:"in_job"`
-	// Error says why TestNotices has not reached the receiver.
+	// Error says why a test has not reached the receiver.
 	Error string `json:"error,omitempty"`
 }
 

@@ -26,9 +26,12 @@ type Leftover = retire.Item
 
 // Retirement says what Retire has found. Its JSON form is that of `weft retire -o json`.
 type Retirement struct {
-	Job    string     `json:"job"`
-	DryRun bool       `json:"dry_run"`
-	Items  []Leftover `json:"items"`
+	// Job is the name of the job.
+	Job string `json:"job"`
+	// DryRun says that nothing was removed.
+	DryRun bool `json:"dry_run"`
+	// Items has all that the job has left.
+	Items []Leftover `json:"items"`
 	// Problems say why the list may be incomplete. The runs of the job then stay, so that the call can be repeated.
 	Problems []string `json:"problems"`
 }

@@ -62,15 +62,19 @@ type ScheduleOptions struct {
 
 // Schedule is the entry of a job file in a scheduler. It has no secret.
 type Schedule struct {
-	Name      string    `json:"name"`
+	// Name is the name of the schedule.
+	Name string `json:"name"`
+	// Scheduler is the program that starts the job.
 	Scheduler Scheduler `json:"scheduler"`
-	At        string    `json:"at"`
-	// Zone is set for Server.
+	// At has the five fields of a crontab line, such as "0 2 * * *".
+	At string `json:"at"`
+	// Zone is the time zone of At, on a team's server.
 	Zone string `json:"zone,omitempty"`
-	// After names the job files that must succeed first. InFile says that the job file has the schedule. Only Server has them.
+	// After names the job files that must succeed first. InFile says that the job file has the schedule. Only a team's server has
+	// them.
 	After  []string `json:"after,omitempty"`
 	InFile bool     `json:"in_file,omitempty"`
-	// PausedBy names who has paused a schedule of Server. Next is zero then.
+	// PausedBy names who has paused the schedule on a team's server. Next is zero then.
 	PausedBy string `json:"paused_by,omitempty"`
 	// File is the job file of an installed schedule, as its scheduler quotes it.
 	File string `json:"file,omitempty"`

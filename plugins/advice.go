@@ -22,7 +22,7 @@ type Remedy struct {
 	Run string `json:"run,omitempty"`
 }
 
-// RemedyKind is the kind of a Remedy. docs/reference/output.md lists all kinds.
+// RemedyKind is the kind of a Remedy. docs/reference/output-keys.md lists all kinds.
 type RemedyKind string
 
 // The kinds of remedies that most plugins need.
@@ -39,7 +39,7 @@ const (
 
 // AdvicePart is a piece of a hint.
 type AdvicePart struct {
-	// Text has the words of the piece.
+	// Text has the words of this piece of the hint. The texts of all pieces together are the hint.
 	Text string `json:"text"`
 	// Remedy is set if the words name one. A front end may then use other words.
 	Remedy Remedy `json:"remedy,omitzero"`

@@ -4,24 +4,27 @@ import "context"
 
 // Delivery says how the rows of a run reach its target. A writer declares it in TargetInfo, for the settings that it has.
 // The engine takes its rules for retries, overlapping runs and clean-ups from it, so a wrong answer can double rows.
+//
+// A writer that leaves Visible empty declares nothing, and TargetInfoOf derives its Delivery from the other fields.
+// TargetInfo.Removal says which old rows Empties is about. IsAtomic needs VisibleAtCommit, CommitsUpsert needs
+// RepeatMerges, and MovesFiles needs TargetInfo.CheckCommit. Ledger describes the place of the LedgerKeeper.
 type Delivery struct {
-	// Visible says when readers of the target see a new row. A writer that leaves it empty declares nothing, and
-	// TargetInfoOf derives its Delivery from the other fields.
+	// Visible says when readers of the target see a new row.
 	Visible Visibility `json:"visible"`
-	// Empties says when the run removes old rows. TargetInfo.Removal says which.
+	// Empties says when the run removes old rows. It is empty if they stay.
 	Empties Emptying `json:"empties,omitempty"`
 	// Repeat says what becomes of a row that the target has already.
 	Repeat Repetition `json:"repeat,omitempty"`
-	// IsAtomic says that the commit shows all rows of a table at once, also if it is killed. It needs VisibleAtCommit.
+	// IsAtomic says that the commit shows all rows of a table at once, also if it is killed.
 	IsAtomic bool `json:"atomic,omitempty"`
-	// CommitsUpsert says that the run is an upsert, although its rows wait for the commit. It needs RepeatMerges. The engine
-	// then keeps older values from replacing newer ones, as it does for a target that is changed in place.
+	// CommitsUpsert says that the run is an upsert, although its rows wait for the commit. The engine then keeps older values from
+	// replacing newer ones, as it does for a target that is changed in place.
 	CommitsUpsert bool `json:"commits_upsert,omitempty"`
-	// MovesFiles says that the commit plan names each file that it moves into a folder. It needs TargetInfo.CheckCommit.
+	// MovesFiles says that the commit plan names each file that it moves into a folder.
 	MovesFiles bool `json:"moves_files,omitempty"`
 	// ChecksKeys says that the target may refuse a row because an earlier one has the same key.
 	ChecksKeys bool `json:"checks_keys,omitempty"`
-	// Ledger says in a few words where the LedgerKeeper stores the loads. It is empty if the state folder has them.
+	// Ledger says in a few words where the target stores its loads. It is empty if the state folder has them.
 	Ledger string `json:"ledger,omitempty"`
 }
 
@@ -30,7 +33,7 @@ type Visibility string
 
 // The moments at which rows become visible.
 const (
-	// VisibleAtWrite means that a row may be visible as soon as Write has got it.
+	// VisibleAtWrite means that a row may be visible as soon as the writer has got it.
 	VisibleAtWrite Visibility = "at_write"
 	// VisibleAtSeal means that the rows of a unit appear together, in Seal.
 	VisibleAtSeal Visibility = "at_seal"

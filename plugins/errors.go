@@ -72,7 +72,7 @@ const (
 	// ReasonFenced: another attempt or generation holds the right to act.
 	ReasonFenced Reason = "fenced"
 	// ReasonSnapshotLost: the one view of the source that the run promised is
-	// gone or cannot be joined; see Snapshotter.
+	// gone or cannot be joined.
 	ReasonSnapshotLost Reason = "snapshot lost"
 	// ReasonBehind: the source lacks what it had when the run was planned, as a
 	// replica does that lags behind.
@@ -81,7 +81,7 @@ const (
 
 // The reasons of the guards. Each refuses a run that would lose or reveal rows.
 const (
-	// ReasonMassDelete: a sync would delete most rows or tables.
+	// ReasonMassDelete: the run would empty a table, or delete most rows or tables.
 	ReasonMassDelete Reason = "mass delete"
 	// ReasonForeignRows: a sync would change rows that its source may not give back.
 	ReasonForeignRows Reason = "foreign rows"

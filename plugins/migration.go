@@ -46,10 +46,11 @@ type SchemaChanges struct {
 
 // BetterType is a column that keeps its type until the user asks for a better one.
 type BetterType struct {
+	// Column is the name of the column. Type is its present type, and Better the type that a new target would get.
 	Column string `json:"column"`
 	Type   string `json:"type"`
 	Better string `json:"better"`
-	// Hint says how to ask.
+	// Hint says how to get the better type.
 	Hint string `json:"hint"`
 	// Advice has the remedies of Hint as data.
 	Advice Advice `json:"advice,omitzero"`

@@ -51,10 +51,15 @@ type Attempt struct {
 // Counters count the rows and bytes of a unit, a split or a run. Conservation
 // law: RowsRead = RowsWritten + RowsDirty + RowsFiltered.
 type Counters struct {
-	RowsRead     int64 `json:"rows_read"`
-	RowsWritten  int64 `json:"rows_written"`
-	RowsDirty    int64 `json:"rows_dirty"`
+	// RowsRead counts the rows of the source. It is the sum of the next three.
+	RowsRead int64 `json:"rows_read"`
+	// RowsWritten counts the rows that the target has taken.
+	RowsWritten int64 `json:"rows_written"`
+	// RowsDirty counts the rows that could not be read, converted or written.
+	RowsDirty int64 `json:"rows_dirty"`
+	// RowsFiltered counts the rows that a filter has left out.
 	RowsFiltered int64 `json:"rows_filtered"`
+	// BytesRead and BytesWritten count the bytes.
 	BytesRead    int64 `json:"bytes_read"`
 	BytesWritten int64 `json:"bytes_written"`
 }

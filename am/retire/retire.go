@@ -39,6 +39,7 @@ type Item struct {
 	Where string `json:"where"`
 	// What is its kind, such as "slot", "record" or "run".
 	What string `json:"what"`
+	// Name says which one it is.
 	Name string `json:"name"`
 	// Stays says why it is not removed. It is empty if the item is removed.
 	Stays string `json:"stays,omitempty"`

@@ -15,18 +15,23 @@ type Stream struct {
 	// Log has the largest delay of the tables. It and Changes count what the stream has done in this round.
 	Log     changelog.Report `json:"log"`
 	Changes plugins.Changes  `json:"changes"`
-	Tables  []StreamTable    `json:"tables,omitempty"`
+	// Tables says how current each table is.
+	Tables []StreamTable `json:"tables,omitempty"`
 }
 
 // StreamTable is one table of a Stream.
 type StreamTable struct {
-	Name  string `json:"table"`
+	// Name is the name in the source.
+	Name string `json:"table"`
+	// State is streaming if the stream applies its changes, syncing if each round gives it a run of its own, or behind if its last run
+	// has failed.
 	State string `json:"state"`
-	// AsOf says that it has all changes that were committed before; zero if this master does not know such a time.
+	// AsOf says that the table has all changes that were committed before. It is absent if this attempt does not know such a time.
 	AsOf time.Time `json:"as_of,omitzero"`
 	// DelayMillis is how long its changes wait in a stream that is current. Otherwise it is the age of AsOf.
-	DelayMillis int64           `json:"delay_ms"`
-	Changes     plugins.Changes `json:"changes"`
+	DelayMillis int64 `json:"delay_ms"`
+	// Changes counts what the stream has done to the table.
+	Changes plugins.Changes `json:"changes"`
 }
 
 // The values of StreamTable.State.

@@ -36,23 +36,26 @@ const keptEnds = 10_000
 
 // Snapshot is the state of a run at one moment.
 type Snapshot struct {
+	// RunID is the id of the run, and Job the name of its job.
 	RunID string `json:"run_id"`
 	Job   string `json:"job"`
+	// State is one of the states of a run, such as RUNNING.
 	State string `json:"state"`
 	// Phase is what an active run does: "planning", "recovering", "moving", "verifying", "committing" or "stopping".
 	Phase string `json:"phase,omitempty"`
 	// Percent is 0 to 100; -1 while it cannot be estimated.
 	Percent float64 `json:"percent"`
-	// Splits of the plan, those done and those running.
+	// Splits counts the parts of the source that are read in parallel. SplitsDone of them are done, and SplitsRunning are being read.
 	Splits        int `json:"splits"`
 	SplitsDone    int `json:"splits_done"`
 	SplitsRunning int `json:"splits_running"`
-	Containers    int `json:"containers"`
+	// Containers counts the containers that the run has now.
+	Containers int `json:"containers"`
 	// The counters include accepted units and units in progress.
 	plugins.Counters
 	// DirtyLimit is the largest tolerated number of dirty rows; -1 for none.
 	DirtyLimit int64 `json:"dirty_limit"`
-	// The rates are rows and source bytes a second.
+	// RowsPerSecond and BytesPerSecond are the present rates. The bytes are those of the source.
 	RowsPerSecond  float64 `json:"rows_per_second"`
 	BytesPerSecond float64 `json:"bytes_per_second"`
 	// ReaderWait is the percentage of time that readers waited for writers, and WriterWait the
@@ -62,28 +65,27 @@ type Snapshot struct {
 	Bottleneck string  `json:"bottleneck"`
 	// LimitWait is the percentage of time that readers waited for the speed limit.
 	LimitWait float64 `json:"limit_wait_percent,omitempty"`
-	// LimitedBy is "source", "target", "speed_limit", "containers", or empty if nothing stands out.
+	// LimitedBy says what keeps the run from being faster. It is empty if nothing stands out.
 	LimitedBy timeline.Limit `json:"limited_by,omitempty"`
 	// MissingContainers counts those that the run has asked for and not got yet.
 	MissingContainers int `json:"containers_missing,omitempty"`
-	// ReaderWaitSeconds and WriterWaitSeconds add up these waits of all slots in this generation.
+	// ReaderWaitSeconds and WriterWaitSeconds add up these waits of all slots, since the present attempt began.
 	ReaderWaitSeconds float64 `json:"reader_wait_seconds,omitempty"`
 	WriterWaitSeconds float64 `json:"writer_wait_seconds,omitempty"`
 	// SplitAttempts counts the attempts of all splits.
 	SplitAttempts int `json:"split_attempts,omitempty"`
 	// ETASeconds is the estimated remaining time; -1 if unknown.
 	ETASeconds int64 `json:"eta_seconds"`
-	// Attempt is the generation.
+	// Attempt is the generation: the number of ApplicationMasters, or local processes, that the run has had.
 	Attempt int64 `json:"attempt"`
-	// Beginning says where this generation began, and why; empty until it is
-	// known.
+	// Beginning says where this attempt began, and why. It is empty until that is known.
 	Beginning string `json:"beginning"`
 	// Waiting says why the run has no containers. Until the ApplicationMaster starts, the client
 	// fills in YARN's diagnostics.
 	Waiting string `json:"waiting,omitempty"`
-	// ElapsedSeconds is the time since this generation began.
+	// ElapsedSeconds is the time since this attempt began.
 	ElapsedSeconds float64 `json:"elapsed_seconds"`
-	// Warnings are those of this generation so far. Progress lines omit them.
+	// Warnings are those of this attempt so far. Progress lines omit them.
 	Warnings []job.Warning `json:"warnings,omitempty"`
 	// Lacks says what the target of a repeated run lacks of its source, and Checks names the checks of the source that it
 	// has. Progress lines omit both.
@@ -91,26 +93,30 @@ type Snapshot struct {
 	Checks []string   `json:"checks,omitempty"`
 	// Rounds is set for a repeated run. The figures above are then those of its newest round.
 	Rounds *job.Rounds `json:"rounds,omitempty"`
-	// Tables is the progress of a run with many tables; otherwise nil.
+	// Tables is the progress of a run with many tables.
 	Tables *Tables `json:"tables,omitempty"`
 	// Stream is set for a repeated sync by log. Progress lines omit its tables.
 	Stream *Stream `json:"stream,omitempty"`
-	// Detail lists the splits. Of more than MaxListed, it has only those that have begun and are not done, and those
-	// that have failed. Progress lines omit it.
+	// Detail lists the splits. Of very many, it has only those that have begun and are not done, and those that have failed. Progress
+	// lines omit it.
 	Detail []Split `json:"splits_detail,omitempty"`
 }
 
 // Tables counts the tables of a run, and lists those that are active.
 type Tables struct {
-	Total     int     `json:"total"`
-	Succeeded int     `json:"succeeded"`
-	Failed    int     `json:"failed"`
-	Active    []Table `json:"active,omitempty"`
+	// Total counts all tables of the run. Succeeded and Failed count those that have ended.
+	Total     int `json:"total"`
+	Succeeded int `json:"succeeded"`
+	Failed    int `json:"failed"`
+	// Active has the tables that the run is working on.
+	Active []Table `json:"active,omitempty"`
 }
 
 // Table is one active table.
 type Table struct {
-	Name    string  `json:"table"`
+	// Name is the name in the source.
+	Name string `json:"table"`
+	// State and Percent are as in the status of a run.
 	State   string  `json:"state"`
 	Percent float64 `json:"percent"`
 	plugins.Counters
@@ -118,8 +124,12 @@ type Table struct {
 
 // Split is one split of a Snapshot.
 type Split struct {
-	ID        int    `json:"id"`
-	State     string `json:"state"`
+	// ID is the number of the split.
+	ID int `json:"id"`
+	// State is waiting, running or done.
+	State string `json:"state"`
+	// Attempt counts the tries of the split, and Failures those that have failed. Cause says why the last one has failed. Container is
+	// where it runs.
 	Attempt   int    `json:"attempt"`
 	Container string `json:"container,omitempty"`
 	Failures  int    `json:"failures,omitempty"`

@@ -70,7 +70,7 @@ func repeatedFlagsText() string {
 }
 
 func addCommand(page *reference.Page, cmd *cobra.Command, users map[shownFlag][]string) {
-	page.Add("## "+cmd.CommandPath(), reference.Block("text", usageLines(cmd)))
+	page.Add("## "+cmd.CommandPath(), usageText(cmd))
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(cmp.Or(cmd.Long, cmd.Short+".")), "\n\n") {
 		if strings.Contains(paragraph, "  ") { // it has columns or an example
 			page.Add(reference.Block("text", paragraph))
@@ -79,7 +79,7 @@ func addCommand(page *reference.Page, cmd *cobra.Command, users map[shownFlag][]
 		}
 	}
 	if cmd.Example != "" {
-		page.Add("Examples:", reference.Block("text", strings.ReplaceAll("\n"+cmd.Example, "\n  ", "\n")))
+		page.Add("Examples:", reference.Block("sh", strings.ReplaceAll("\n"+cmd.Example, "\n  ", "\n")))
 	}
 	var own []shownFlag
 	var shared []string
@@ -96,21 +96,19 @@ func addCommand(page *reference.Page, cmd *cobra.Command, users map[shownFlag][]
 	}
 }
 
-// usageLines shows how the command is called, and how those below it are.
-func usageLines(cmd *cobra.Command) string {
-	var lines, below []string
-	if cmd.Runnable() {
-		lines = append(lines, strings.TrimSuffix(cmd.UseLine(), " [flags]"))
-	}
+// usageText shows how the command is called, and names those below it.
+func usageText(cmd *cobra.Command) string {
+	var below []string
 	for _, sub := range cmd.Commands() {
 		if sub.IsAvailableCommand() {
 			below = append(below, sub.Name())
 		}
 	}
+	text := "Usage: " + reference.Code(strings.TrimSuffix(cmd.UseLine(), " [flags]"))
 	if below != nil {
-		lines = append(lines, cmd.CommandPath()+" "+strings.Join(below, " | "))
+		text += ". Subcommands: " + reference.Code(below...) + "."
 	}
-	return strings.Join(lines, "\n")
+	return text
 }
 
 // addSharedFlags lists the flags of several commands, in the groups of weft copy --help.

@@ -50,7 +50,7 @@ WEFT_SOURCE_PASSWORD for an import and WEFT_TARGET_PASSWORD for an export.
 
 In a scheduler add --run-id, so that a retry continues the run and adds no row twice.`,
 		Example: `  weft sqoop import --connect jdbc:mysql://db1/shop --username etl -P --table orders --hive-import -m 4
-  weft sqoop export --options-file shop.txt --table totals --export-dir /data/totals
+  weft sqoop export --connect jdbc:mysql://db1/shop --username etl -P --table totals --export-dir /data/totals
   weft sqoop job --exec orders --run-id orders-2026-03-01`,
 		GroupID:            groupJob,
 		DisableFlagParsing: true, // Sqoop has its own syntax

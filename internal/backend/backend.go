@@ -95,11 +95,13 @@ type Status struct {
 	tracker.Snapshot
 	// ExitCode is 0, unless the run has ended with another code.
 	ExitCode int `json:"exit_code"`
-	// ApplicationID, TrackingURL and Queue are empty for a local run. On Kubernetes they are the Job, nothing, and the namespace.
+	// ApplicationID, TrackingURL and Queue are empty for a local run. On Kubernetes they are the name of the job object, nothing, and
+	// the namespace.
 	ApplicationID string `json:"application_id"`
 	TrackingURL   string `json:"tracking_url"`
 	Queue         string `json:"queue"`
-	User          string `json:"user"`
+	// User is the owner of the application.
+	User string `json:"user"`
 	// Diagnostics are those of the cluster, such as why the run waits.
 	Diagnostics string `json:"diagnostics,omitempty"`
 	// PageCommand makes the status page of a master on Kubernetes available at http://localhost:8080.
@@ -162,17 +164,23 @@ const (
 
 // Summary is one line of `weft list`.
 type Summary struct {
-	RunID          string    `json:"run_id"`
-	Job            string    `json:"job"`
-	State          job.State `json:"state"`
-	Percent        float64   `json:"percent"` // -1 if not known
+	// RunID is the id of the run, and Job the name of its job.
+	RunID string `json:"run_id"`
+	Job   string `json:"job"`
+	// State is the present state of the run.
+	State job.State `json:"state"`
+	// Percent is its progress; -1 if that is not known.
+	Percent float64 `json:"percent"`
+	// Started is when it has begun, and ElapsedSeconds how long it has run.
 	Started        time.Time `json:"started"`
 	ElapsedSeconds int64     `json:"elapsed_seconds"`
-	Queue          string    `json:"queue"`
-	User           string    `json:"user"`
-	ApplicationID  string    `json:"application_id"`
-	TrackingURL    string    `json:"tracking_url"`
-	Backend        string    `json:"backend"`
+	// Queue, User, ApplicationID and TrackingURL are as in the status of a run.
+	Queue         string `json:"queue"`
+	User          string `json:"user"`
+	ApplicationID string `json:"application_id"`
+	TrackingURL   string `json:"tracking_url"`
+	// Backend is local, yarn or kubernetes.
+	Backend string `json:"backend"`
 	// RowsWritten and RowsDirty are 0 for a run that is listed from a cluster's report.
 	RowsWritten int64 `json:"rows_written,omitempty"`
 	RowsDirty   int64 `json:"rows_dirty,omitempty"`

@@ -15,29 +15,37 @@ import (
 
 // Notice is one message about a job. It has names, counts and fixed texts, but never the text of an error.
 type Notice struct {
+	// Event is failure, recovery, dirty, drift, schema or test.
 	Event string `json:"event"`
-	Job   string `json:"job"`
+	// Job is the name of the job. It is "(server)" if a team's server starts no runs.
+	Job string `json:"job"`
 	// Route names source and target of a job whose name weft copy has made. For another job of a team it is the file.
-	Route string    `json:"route,omitempty"`
-	Host  string    `json:"host"`
-	Time  time.Time `json:"time"`
+	Route string `json:"route,omitempty"`
+	// Host is the machine that sends the notice.
+	Host string `json:"host"`
+	// Time is the end of the run, in UTC.
+	Time time.Time `json:"time"`
 	// RunID is empty if the job has failed before it had a run.
-	RunID       string `json:"run_id,omitempty"`
-	ExitCode    int    `json:"exit_code"`
-	Code        string `json:"code,omitempty"`
-	RowsWritten int64  `json:"rows_written"`
-	RowsDirty   int64  `json:"rows_dirty"`
+	RunID string `json:"run_id,omitempty"`
+	// ExitCode is the exit code of the run.
+	ExitCode int `json:"exit_code"`
+	// Code is the error code. It is empty after a success.
+	Code string `json:"code,omitempty"`
+	// RowsWritten and RowsDirty count the rows. The written rows of a sync include the unchanged ones.
+	RowsWritten int64 `json:"rows_written"`
+	RowsDirty   int64 `json:"rows_dirty"`
 	// RowsDrifted counts the differences that the audit has found since its last notice. RowsDiffering of them are not repaired.
 	RowsDrifted   int64 `json:"rows_drifted,omitempty"`
 	RowsDiffering int64 `json:"rows_differing,omitempty"`
 	// RowChanges is what a sync has done.
 	RowChanges *plugins.Changes `json:"row_changes,omitempty"`
 	// Tables have failed, or have dirty rows or drift.
-	Tables  []string `json:"tables,omitempty"`
+	Tables []string `json:"tables,omitempty"`
+	// Changes describes the schema changes, as in "column orders.note is new: varchar(20)".
 	Changes []string `json:"changes,omitempty"`
 	// hasSourceChange says that Changes has more than those of the target.
 	hasSourceChange bool
-	// Text says all of this to a person. Send sets it, and Host.
+	// Text says all of this to a person, in English.
 	Text string `json:"text"`
 }
 

@@ -32,12 +32,14 @@ const (
 
 // Status is what the summary, the status, the page and the metrics say about the audit of one table.
 type Status struct {
+	// Table is the name in the source.
 	Table string `json:"table"`
 	// Method is ranges, comparison or off. Because says why it is not ranges.
 	Method  string `json:"method"`
 	Because string `json:"because,omitempty"`
 	// OnlyReports says that the audit changes no row, because an earlier release has created the mirror.
-	OnlyReports   bool    `json:"only_reports,omitempty"`
+	OnlyReports bool `json:"only_reports,omitempty"`
+	// PeriodSeconds is the time in which the audit wants to compare all rows once.
 	PeriodSeconds float64 `json:"period_seconds,omitempty"`
 	// Proved is the time as of which all rows are known to be equal. Percent is the progress of the next proof.
 	Proved  time.Time `json:"proved,omitzero"`

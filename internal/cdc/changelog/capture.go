@@ -107,9 +107,10 @@ type Start struct {
 
 // Report is what the result of a run says about the log.
 type Report struct {
-	// Changes counts those that the run has read.
+	// Changes counts the changes that the run has read from the log.
 	Changes int64 `json:"changes"`
-	// DelayMillis is how long the oldest change has waited until the run ended. Without changes, the end of the log range counts.
+	// DelayMillis is the replication lag: how long the oldest change has waited until the run ended. Without changes, the end of the
+	// log range counts.
 	DelayMillis int64 `json:"delay_ms"`
 	cdc.Retention
 	// StoppedTables names the tables of a history that have stopped at a gap. The run has written all other changes.
@@ -122,6 +123,7 @@ type Report struct {
 
 // ComparedTable is a table whose changes a sync cannot take from the log, for a reason that lasts.
 type ComparedTable struct {
+	// Table is the name in the source.
 	Table string `json:"table"`
 	// Code is the kind of the reason, such as not_logged, and Because its text.
 	Code    string `json:"code"`

@@ -2,6 +2,7 @@ package errcode
 
 import (
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/repo/reference"
@@ -16,7 +17,7 @@ func TestReferenceOfCodes(t *testing.T) {
 	page.Add("## Details")
 	for _, e := range Table() {
 		if e.Details() != "" {
-			page.Add("### "+e.Code, reference.Block("text", e.Details()))
+			page.Add("### "+e.Code, markdownOfDetails(e.Details()))
 		}
 	}
 	page.WantCurrent(t)
@@ -43,4 +44,21 @@ func tableOfErrorCodes() string {
 		rows = append(rows, reference.Row(code, exit, reference.Escape(e.Meaning), reference.Escape(e.Remedy)))
 	}
 	return reference.Table("code | exit code | meaning | what to do", rows...)
+}
+
+// markdownOfDetails lets the paragraphs flow. One with indented lines keeps its line ends and its indentation.
+func markdownOfDetails(details string) string {
+	paragraphs := strings.Split(strings.TrimSpace(reference.Escape(details)), "\n\n")
+	for i, text := range paragraphs {
+		if strings.Contains("\n"+text, "\n ") {
+			lines := strings.Split(text, "\n")
+			for j, line := range lines {
+				if strings.HasPrefix(line, " ") {
+					lines[j] = "&emsp;" + strings.TrimSpace(line)
+				}
+			}
+			paragraphs[i] = strings.Join(lines, "<br>\n")
+		}
+	}
+	return strings.Join(paragraphs, "\n\n")
 }

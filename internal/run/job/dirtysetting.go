@@ -24,7 +24,7 @@ func (d *Dirty) Wanted() bool { return d.Location != "" || d.Path != "" }
 
 // DirtyPlace is the location of the exported dirty rows.
 type DirtyPlace struct {
-	// Table is "database.table"; empty without one.
+	// Table is the Hive table of the dirty rows, as "database.table".
 	Table string `json:"table,omitempty"`
 	// Query shows the rows of this run.
 	Query string `json:"query,omitempty"`

@@ -14,7 +14,7 @@ import (
 
 // Facts say as data what the cause of a failure says in words. Code that decides about a failed run reads these.
 type Facts struct {
-	// FrontEnd is the way in which the user has described the job. A result always has it.
+	// FrontEnd is the way in which the user has described the job. A failed run has it, and so has a success with dirty rows.
 	FrontEnd remedy.FrontEnd `json:"front_end,omitempty"`
 	// Step is the step that has failed, if all tables had their rows before it.
 	Step FailedStep `json:"step,omitempty"`
@@ -47,7 +47,7 @@ type Facts struct {
 	HasLoadedOthers bool `json:"loaded_others,omitempty"`
 	// Obstacle decides whether a retry can help, if it is set.
 	Obstacle Obstacle `json:"obstacle,omitempty"`
-	// Refusal says why the job has not started, if its code does not.
+	// Refusal says why the job has not started, if its error code does not say that.
 	Refusal Refusal `json:"refusal,omitempty"`
 	// Question is what weft accept can answer. A run that has succeeded with a warning may have one too.
 	Question *question.Question `json:"question,omitempty"`

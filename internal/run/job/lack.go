@@ -10,12 +10,16 @@ import (
 
 // Lack is one kind of objects that the source of a copy has, and its target has not.
 type Lack struct {
-	// Kind is a word such as "triggers". With LackUnknown the names say why a catalogue was not compared.
+	// Kind is one of: schemas, tables, columns, views, triggers, routines, events, policies, system versioning, keys, foreign keys,
+	// indexes, checks, not-null constraints, limits of types, rules of keys, generated columns, defaults, enums, automatic timestamps,
+	// sequences, collations of keys, deferred constraints, partitions. With the kind unknown, Names say why a catalog could not be
+	// compared.
 	Kind string `json:"kind"`
-	// Names has the first of Count objects, as the source calls them.
+	// Count counts the missing objects. Names has up to 1,000 of them, as the source calls them.
 	Count int      `json:"count"`
 	Names []string `json:"names"`
-	Hint  string   `json:"hint,omitempty"`
+	// Hint says how to get them.
+	Hint string `json:"hint,omitempty"`
 	// Advice has the remedies of Hint as data.
 	Advice plugins.Advice `json:"advice,omitzero"`
 	// IsKnown says that the job's last run has reported all these names. For schemas, it has reported any.

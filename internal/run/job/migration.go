@@ -25,23 +25,28 @@ func (s *Spec) Rebuilds() bool {
 
 // StaleTable is a target whose table the source no longer lists.
 type StaleTable struct {
+	// Target is the name of the table in the target.
 	Target string `json:"target"`
-	// KeptBecause says why --prune does not drop it; "" if it does.
+	// KeptBecause says why --prune does not drop it. It is empty if --prune would drop it.
 	KeptBecause string `json:"kept_because,omitempty"`
 }
 
 // StaleTargets are the targets of vanished tables: those that stay, and those that the run drops.
 type StaleTargets struct {
-	StaleTables   []StaleTable `json:"stale_tables,omitempty"`
-	DroppedTables []string     `json:"dropped_tables,omitempty"`
+	// StaleTables are the targets that stay, although their tables have vanished from the source.
+	StaleTables []StaleTable `json:"stale_tables,omitempty"`
+	// DroppedTables names the targets that --prune has dropped.
+	DroppedTables []string `json:"dropped_tables,omitempty"`
 }
 
 // ObjectChanges say what a run has done to the views, types and other objects beside the tables. Each text is a kind and a name.
 type ObjectChanges struct {
-	Created []string      `json:"created,omitempty"`
-	Altered []string      `json:"altered,omitempty"`
-	Dropped []string      `json:"dropped,omitempty"`
-	Stale   []StaleObject `json:"stale,omitempty"`
+	// Created, Altered and Dropped have the kind and the name of each such object.
+	Created []string `json:"created,omitempty"`
+	Altered []string `json:"altered,omitempty"`
+	Dropped []string `json:"dropped,omitempty"`
+	// Stale has the objects that stay, although the source has lost them.
+	Stale []StaleObject `json:"stale,omitempty"`
 }
 
 // HasAny reports whether the run has changed an object. c may be nil.
@@ -51,8 +56,9 @@ func (c *ObjectChanges) HasAny() bool {
 
 // StaleObject is an object that weft has made, and that stays although the source has lost it.
 type StaleObject struct {
+	// Object is the kind and the name of the object.
 	Object string `json:"object"`
-	// KeptBecause says why --prune does not drop it; "" if it does.
+	// KeptBecause says why --prune does not drop it. It is empty if --prune would drop it.
 	KeptBecause string `json:"kept_because,omitempty"`
 }
 

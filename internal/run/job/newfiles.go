@@ -18,16 +18,17 @@ const (
 
 // FileCounts says how many files a job with Setting.NewFiles has found.
 type FileCounts struct {
-	// New files are read by this run. Loaded files were read by earlier ones.
+	// New counts the files that this run reads, and Loaded those that earlier runs have read.
 	New    int `json:"new"`
 	Loaded int `json:"loaded_before"`
-	// Bad files are left out. In an upsert, so are the files Behind the first of them.
+	// Bad counts the files that the run has left out because of an error. Behind counts those that wait for them in an upsert.
 	Bad    int `json:"bad,omitempty"`
 	Behind int `json:"behind_bad,omitempty"`
-	// Skipped files have turned out in this run to be loaded ones. Twins are new files that have the content of another one.
+	// Skipped has the files that have turned out in this run to be loaded ones. Twins has the new files that have the content of
+	// another one.
 	Skipped NamedFiles `json:"skipped,omitzero"`
 	Twins   NamedFiles `json:"twins,omitzero"`
-	// Waiting files are left to a later run.
+	// Waiting has the files that are left to a later run.
 	Waiting NamedFiles `json:"waiting,omitzero"`
 }
 
@@ -36,7 +37,9 @@ const maxNamedFiles = 100
 
 // NamedFiles counts some files, and names the first ones.
 type NamedFiles struct {
-	Count int         `json:"count"`
+	// Count counts the files.
+	Count int `json:"count"`
+	// Files has the first 100 of them.
 	Files []NamedFile `json:"files"`
 }
 
@@ -49,10 +52,11 @@ func (n *NamedFiles) Add(f NamedFile) {
 
 // NamedFile has either a Twin or a Reason.
 type NamedFile struct {
+	// Path is the path of the file.
 	Path string `json:"path"`
 	// Twin is the path of the file with the same content. It is Path for a file that was only touched.
 	Twin string `json:"twin,omitempty"`
-	// Reason says why the file waits.
+	// Reason says why the file waits: growing, young (for minFileAge), or order (behind a waiting file of an upsert).
 	Reason string `json:"reason,omitempty"`
 }
 

@@ -11,92 +11,103 @@ import (
 // Result is how a run ended. It is stored as result.json and printed by `-o json`. Its keys
 // are stable; new ones may be added.
 type Result struct {
-	// RunID is the run's id, Job the job's name.
+	// RunID is the id of the run, and Job the name of its job.
 	RunID string `json:"run_id"`
 	Job   string `json:"job"`
-	// State is final, ExitCode what the program exits with.
-	State    State `json:"state"`
-	ExitCode int   `json:"exit_code"`
-	// Retry says whether the same command can help. It is empty after the exit code 0, and in a stored result.
+	// State is SUCCEEDED, FAILED or KILLED.
+	State State `json:"state"`
+	// ExitCode is what the program exits with.
+	ExitCode int `json:"exit_code"`
+	// Retry says whether the same command can help. It is absent after the exit code 0, and in result.json.
 	Retry Retry `json:"retry,omitempty"`
-	// Cause says why it did not succeed, Reason classes it, Hint says what to
-	// do; all empty after success.
-	Cause  string         `json:"cause"`
+	// Cause says in a sentence why the run has not succeeded. Its words may change in any release.
+	Cause string `json:"cause"`
+	// Reason is a fixed word for the kind of the failure.
 	Reason plugins.Reason `json:"reason,omitempty"`
-	Hint   string         `json:"hint,omitempty"`
+	// Hint says what to do. Its words may change in any release.
+	Hint string `json:"hint,omitempty"`
 	// Advice has the remedies of Hint as data.
 	Advice plugins.Advice `json:"advice,omitzero"`
-	// Facts say more about the cause; see Failure.
+	// Facts say as data what the cause says in words.
 	Facts Facts `json:"facts,omitzero"`
-	// DurationMillis is the wall time of this generation.
+	// DurationMillis is the time since the run was last started or resumed. On a cluster it is the time of the last ApplicationMaster.
 	DurationMillis int64 `json:"duration_ms"`
-	// The counters cover all accepted units of the run. If Uncounted is set, it says why the
-	// counters, Splits and Attempts are unknown and 0.
+	// The counters cover all accepted units of the run.
 	plugins.Counters
+	// Uncounted is set if the rows, bytes, Splits and Attempts are 0 because they are not known. It says why, for example because the
+	// run folder belongs to another user.
 	Uncounted string `json:"uncounted,omitempty"`
-	// Changes is what a sync has done; nil for other runs. RowsWritten includes its unchanged rows.
+	// Changes is what a sync has done. RowsWritten includes its unchanged rows.
 	Changes *plugins.Changes `json:"changes,omitempty"`
-	// Log is set if the run has read the log of its source.
+	// Log is set if the run has read the log of its source (CDC).
 	Log *changelog.Report `json:"log,omitempty"`
-	// Rounds is set for a repeated run. The counters are then those of its last round.
+	// Rounds is set for a run with --every. The counts of rows are then those of its last round.
 	Rounds *Rounds `json:"rounds,omitempty"`
 	// RecentTables counts the tables of which a sync has read only the recent rows. These may still differ from their source.
 	RecentTables int `json:"recent_tables,omitempty"`
 	SyncWay
-	// Splits, Attempts and MasterAttempts count splits, their attempts, and ApplicationMasters.
+	// Splits counts the parts of the source that the run has read in parallel, and Attempts the tries to read them. MasterAttempts
+	// counts the ApplicationMasters, or the local processes, that the run has had.
 	Splits         int   `json:"splits"`
 	Attempts       int   `json:"attempts"`
 	MasterAttempts int64 `json:"am_attempts"`
 	// Divided counts the splits that were divided while they ran. Splits includes them and their parts.
 	Divided int `json:"splits_divided,omitempty"`
-	// Guarantee is the delivery guarantee, and Verify the level of verification. VerifyNote
-	// explains a lower level than requested.
-	Guarantee  string `json:"guarantee"`
-	Verify     string `json:"verify"`
+	// Guarantee is exactly-once, effectively-once or at-least-once.
+	Guarantee string `json:"guarantee"`
+	// Verify says how the rows were verified: off, conserved (each row that was read is accounted for) or checksum (the target was
+	// read back).
+	Verify string `json:"verify"`
+	// VerifyNote explains why the rows were not verified as the job has asked.
 	VerifyNote string `json:"verify_note,omitempty"`
-	// Ledger says where the load is recorded, and thereby what holds across runs. It is empty if no later run needs to know.
+	// Ledger says where the load is recorded. It is absent if no later run needs to know of the load.
 	Ledger LedgerPlace `json:"ledger,omitempty"`
-	// Files is nil unless the job reads only new files.
+	// Files is set if the job reads only new files, as with --new-files.
 	Files *FileCounts `json:"files,omitempty"`
-	// LoadedBefore is set if the run has moved nothing. The counters are then those of the earlier try.
+	// LoadedBefore is set if the run has moved nothing, because its load was done before. The counts of rows are then those of the
+	// earlier try.
 	LoadedBefore *EarlierLoad `json:"loaded_before,omitempty"`
-	// Consistency is the achieved level: auto, snapshot, split or none. Snapshot is the source's name
-	// for the point in time, if any. Degraded says why rows were read outside a requested
-	// snapshot.
+	// Consistency says how the source was read: auto, snapshot, split or none.
 	Consistency string `json:"consistency"`
-	Snapshot    string `json:"snapshot,omitempty"`
-	Degraded    string `json:"degraded,omitempty"`
-	// Hash is the order-independent hash of the rows written, in hexadecimal; empty without
-	// success or if verify is off.
+	// Snapshot is the source's name for the moment of the snapshot, if it has one.
+	Snapshot string `json:"snapshot,omitempty"`
+	// Degraded says why rows were read outside of the snapshot that the job has asked for.
+	Degraded string `json:"degraded,omitempty"`
+	// Hash is the hash of all written rows, in hexadecimal. It does not depend on their order. It is absent without success, or if
+	// verify is off.
 	Hash string `json:"hash,omitempty"`
-	// DirtyReasons counts dirty rows by code, DirtySample shows one.
+	// DirtyReasons counts the dirty rows by their code.
 	DirtyReasons map[plugins.RowCode]int64 `json:"dirty_reasons,omitempty"`
-	DirtySample  string                    `json:"dirty_sample,omitempty"`
-	// DirtyExamples shows one dirty row of the accepted units for each code.
+	// DirtySample shows one dirty row.
+	DirtySample string `json:"dirty_sample,omitempty"`
+	// DirtyExamples shows one dirty row for each code.
 	DirtyExamples map[plugins.RowCode]string `json:"dirty_examples,omitempty"`
-	// DiscardedDirty has the dirty rows that have exceeded the error limit in units that could not be accepted, because their reader
-	// cannot continue within a split. RowsRead and RowsDirty include these rows. A resumed run reads them again.
+	// DiscardedDirty is set after too many dirty rows, if the reader cannot continue within a split. It names the files of those dirty
+	// rows that a resumed run reads again. RowsRead and RowsDirty include these rows.
 	DiscardedDirty []DirtyFile `json:"discarded_dirty,omitempty"`
-	// AdjustedValues counts values that were changed to fit their column, as FlinkX or DataX
-	// would. Adjusted lists the changes, the most frequent first.
-	AdjustedValues int64                `json:"adjusted_values,omitempty"`
-	Adjusted       []plugins.Adjustment `json:"adjusted,omitempty"`
-	// Dirty says where the dirty rows were exported; nil if none were.
+	// AdjustedValues counts the values that were changed to fit their column, as FlinkX or DataX would change them.
+	AdjustedValues int64 `json:"adjusted_values,omitempty"`
+	// Adjusted lists these changes, the most frequent first.
+	Adjusted []plugins.Adjustment `json:"adjusted,omitempty"`
+	// Dirty says where the dirty rows were exported.
 	Dirty *DirtyPlace `json:"dirty,omitempty"`
-	// Warnings are those of the job file, of the checks and of the run. The stored result of a run on
-	// YARN has only those of its last ApplicationMaster and its containers.
+	// Warnings are those of the job file, of the checks and of the run. The list keeps five events of each kind. Of many tables it
+	// keeps three warnings of each kind, and 100 in all. The stored result of a run on YARN has only those of its last
+	// ApplicationMaster and its containers.
 	Warnings []Warning `json:"warnings,omitempty"`
 	// SessionZone says that SQL of the job has run in UTC, although its server has another time zone.
 	SessionZone string `json:"session_zone,omitempty"`
-	// AssumedZone says that times without a zone have become instants, as times of UTC.
+	// AssumedZone says that times without a zone have become instants, and that weft has taken them for UTC. The setting timezone
+	// names another zone.
 	AssumedZone string `json:"assumed_zone,omitempty"`
 	// Weaker lists the ways in which the rows were read or written with a weaker guarantee than usual.
 	Weaker weaker.List `json:"weaker,omitempty"`
-	// Slower says where the last ApplicationMaster has fallen back to a slower way.
+	// Slower names up to 100 places where the run has fallen back to a slower way, such as a table that is refilled instead of
+	// swapped. On a cluster it has only those of the last ApplicationMaster.
 	Slower []SlowWay `json:"slower,omitempty"`
-	// Range is what an incremental run reads; nil for other jobs.
+	// Range is what an incremental run reads.
 	Range *ReadRange `json:"range,omitempty"`
-	// Tables has the tables of a run with many tables. The counters above are their sums.
+	// Tables has the tables of a run with many tables. The counts of the run are their sums.
 	Tables []TableResult `json:"tables,omitempty"`
 	// NewTables and VanishedTables name the source tables that differ from those of the job's previous run.
 	NewTables      []string `json:"new_tables,omitempty"`
@@ -104,15 +115,15 @@ type Result struct {
 	// SchemaChanges say how the definition of the target has changed. Without success they have only the stale columns.
 	SchemaChanges *plugins.SchemaChanges `json:"schema_changes,omitempty"`
 	StaleTargets
-	// LoadsPartOfTable says that the run has loaded only one partition of a table in a database, Iceberg or ClickHouse.
+	// LoadsPartOfTable says that the run has loaded only one partition of a table in a database, Iceberg, Paimon or ClickHouse.
 	LoadsPartOfTable bool `json:"part_of_table,omitempty"`
-	// ObjectChanges are those of a job that copies the schema; nil if there are none.
+	// ObjectChanges are the changes of views and other objects, in a job with --with schema.
 	ObjectChanges *ObjectChanges `json:"object_changes,omitempty"`
 	// Lacks says what the target of a copy lacks of its source, the worst first.
 	Lacks []Lack `json:"lacks,omitempty"`
-	// Outputs names what became visible.
+	// Outputs names the tables or folders in which rows have become visible.
 	Outputs []string `json:"outputs"`
-	// ApplicationID and TrackingURL are YARN's; empty after `weft run`.
+	// ApplicationID and TrackingURL are those of the cluster. They are empty after a local run.
 	ApplicationID string `json:"application_id"`
 	TrackingURL   string `json:"tracking_url"`
 }
@@ -120,64 +131,82 @@ type Result struct {
 // SlowWay says what a run has done in place of a faster way, and why.
 type SlowWay struct {
 	// Table is the table that it is about, in a job with many tables.
-	Table   string `json:"table,omitempty"`
+	Table string `json:"table,omitempty"`
+	// Message says what the run has done in place of the faster way, and why.
 	Message string `json:"message"`
 }
 
 // TableResult is how one table of a run has ended. The folder of its run has the whole Result.
 type TableResult struct {
+	// Table is the name in the source, and Target the name in the target.
 	Table  string `json:"table"`
 	Target string `json:"target"`
-	RunID  string `json:"run_id"`
+	// RunID is the id of the table's own run.
+	RunID string `json:"run_id"`
 	// State is ACCEPTED if the table has not begun.
-	State    State          `json:"state"`
-	ExitCode int            `json:"exit_code"`
-	Retry    Retry          `json:"retry,omitempty"`
-	Cause    string         `json:"cause,omitempty"`
-	Reason   plugins.Reason `json:"reason,omitempty"`
-	Hint     string         `json:"hint,omitempty"`
+	State State `json:"state"`
+	// ExitCode is the exit code of the table alone.
+	ExitCode int `json:"exit_code"`
+	// Retry says whether the same command can help this table.
+	Retry Retry `json:"retry,omitempty"`
+	// Cause says why the table has failed, and Hint what to do. Reason is a fixed word for the kind of the failure.
+	Cause  string         `json:"cause,omitempty"`
+	Reason plugins.Reason `json:"reason,omitempty"`
+	Hint   string         `json:"hint,omitempty"`
 	// Advice has the remedies of Hint as data.
 	Advice plugins.Advice `json:"advice,omitzero"`
-	// Facts say more about the cause; see Failure.
+	// Facts say as data what the cause says in words.
 	Facts Facts `json:"facts,omitzero"`
 	SyncWay
 	plugins.Counters
-	Changes        *plugins.Changes `json:"changes,omitempty"`
-	DurationMillis int64            `json:"duration_ms"`
-	Verify         string           `json:"verify,omitempty"`
-	Range          *ReadRange       `json:"range,omitempty"`
-	LoadedBefore   *EarlierLoad     `json:"loaded_before,omitempty"`
+	// Changes is what a sync has done to the table.
+	Changes *plugins.Changes `json:"changes,omitempty"`
+	// DurationMillis is how long the table has taken.
+	DurationMillis int64 `json:"duration_ms"`
+	// Verify is off, conserved or checksum.
+	Verify string `json:"verify,omitempty"`
+	// Range is what an incremental run reads of the table.
+	Range *ReadRange `json:"range,omitempty"`
+	// LoadedBefore is set if the run has moved nothing, because the load of the table was done before.
+	LoadedBefore *EarlierLoad `json:"loaded_before,omitempty"`
 
+	// SchemaChanges say how the definition of the target has changed.
 	SchemaChanges *plugins.SchemaChanges `json:"schema_changes,omitempty"`
 }
 
 // SyncWay says how a sync has read one table. Other runs have no field.
 type SyncWay struct {
-	// RecentBy is the column, if only recent rows are read. Otherwise ComparedBecause says why all are.
+	// RecentBy is the column of --by, if only recent rows were read. Otherwise ComparedBecause says why all rows were read.
 	RecentBy        string `json:"recent_by,omitempty"`
 	ComparedBecause string `json:"compared_because,omitempty"`
-	// ComparedCode is the kind of that reason in a sync by log, such as not_logged. Remedy is the SQL or the step that ends it.
+	// ComparedCode is the kind of that reason in a sync by log: `new_target`, `no_position`, `invalid_position`, `not_logged`,
+	// `lost_changes`, `truncated`, `schema_changed`, `unordered`, `job_changed`, `comparison_due` or `cannot_apply`.
 	ComparedCode string `json:"compared_code,omitempty"`
-	Remedy       string `json:"remedy,omitempty"`
+	// Remedy is the SQL or the step after which the table need not be compared again.
+	Remedy string `json:"remedy,omitempty"`
 	// IsByLog says that only the log was read. IsIdle says that it had no change, so that the table had no run.
 	IsByLog bool `json:"by_log,omitempty"`
 	IsIdle  bool `json:"idle,omitempty"`
 	// IsOldDay says that the target has stayed as it is, because the sync has written a later day.
 	IsOldDay bool `json:"old_day,omitempty"`
-	// RemovedDays counts the old days that the sync has removed because of its setting keepDays.
+	// RemovedDays counts the old days that the sync has removed because of --keep-days.
 	RemovedDays int `json:"removed_days,omitempty"`
-	// CurrentAsOf says that a merged history has had all changes that were committed before. It is zero if that is unknown.
+	// CurrentAsOf is set with --current. The merged history has had all changes that were committed before this time. A run with many
+	// tables has the oldest time of its tables.
 	CurrentAsOf time.Time `json:"current_as_of,omitzero"`
 }
 
-// ReadRange is the part of its column that an incremental run reads. From is exclusive, and empty for the
-// beginning. Until is inclusive.
+// ReadRange is the part of its column that an incremental run reads.
 type ReadRange struct {
-	Column   string        `json:"column"`
-	From     string        `json:"from"`
-	Until    string        `json:"until"`
-	Kind     IncrementKind `json:"kind"`
-	Position string        `json:"position"`
+	// Column is the increasing column.
+	Column string `json:"column"`
+	// From is the value after which the run reads, and is empty for the beginning. Until is the last value that it reads.
+	From  string `json:"from"`
+	Until string `json:"until"`
+	// Kind says why the run reads this range.
+	Kind IncrementKind `json:"kind"`
+	// Position identifies the saved position of the job.
+	Position string `json:"position"`
 	// Inclusive says that the rows at From are read, too.
 	Inclusive bool `json:"inclusive,omitempty"`
 	// IsHidden says that From and Until are left out, because a transform hides the column.
@@ -228,7 +257,7 @@ const (
 	ReasonAttempts plugins.Reason = "attempts"
 	// ReasonMaster: all ApplicationMasters died without reporting a result.
 	ReasonMaster plugins.Reason = "application master"
-	// ReasonCheckpoint: the run folder is unreadable or invalid.
+	// ReasonCheckpoint: the run would overwrite newer rows or add its rows twice, or its folder is damaged.
 	ReasonCheckpoint plugins.Reason = "checkpoint"
 	// ReasonVersion: another version of weft made the run folder.
 	ReasonVersion plugins.Reason = "version"
@@ -297,6 +326,8 @@ func ExitCode(s State, r plugins.Reason) int {
 
 // DirtyFile is a file of dirty rows in the run folder.
 type DirtyFile struct {
+	// Name is the name of the file in the run folder.
 	Name string `json:"name"`
-	Rows int64  `json:"rows"`
+	// Rows counts the dirty rows in it.
+	Rows int64 `json:"rows"`
 }

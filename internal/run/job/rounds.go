@@ -18,21 +18,22 @@ type Rounds struct {
 	// Number counts the rounds that have begun. RunID is the run of the newest one.
 	Number int64  `json:"number"`
 	RunID  string `json:"run_id"`
-	// Next is when the run continues; zero during a round.
+	// Next is when the next round begins. It is absent during a round.
 	Next time.Time `json:"next,omitzero"`
 	// Last is the newest round that has ended, and LastSuccess the end of the newest one that has succeeded.
 	Last        *RoundEnd `json:"last,omitempty"`
 	LastSuccess time.Time `json:"last_success,omitzero"`
 	// Total counts all rounds since the run was last started or resumed. It is nil if its process has died.
 	Total *RoundTotal `json:"total,omitempty"`
-	// Trend is set while the run is active.
+	// Trend has the lag and the rate of about the last hour. It is set while the run is active.
 	Trend *Trend `json:"trend,omitempty"`
 }
 
 // Trend has the lag and the rate of about the last hour. Its lists have one length, and begin with the oldest point.
 type Trend struct {
-	// Seconds count from the start of the run.
-	Seconds       []float64 `json:"seconds"`
+	// Seconds has the time of each point since the start of the run, the oldest first.
+	Seconds []float64 `json:"seconds"`
+	// LagSeconds and RowsPerSecond have the lag and the rate at these times.
 	LagSeconds    []float64 `json:"lag_seconds"`
 	RowsPerSecond []float64 `json:"rows_per_second"`
 }
@@ -56,23 +57,32 @@ func (t RoundTotal) Rows() int64 {
 
 // RoundEnd is how one round has ended. The folder of its run has the whole Result.
 type RoundEnd struct {
-	Number int64  `json:"number"`
-	RunID  string `json:"run_id"`
-	State  State  `json:"state"`
-	Cause  string `json:"cause,omitempty"`
-	// Reason classes the cause. Table is the failed table that the cause is about, in a job with many tables.
+	// Number counts the rounds from 1.
+	Number int64 `json:"number"`
+	// RunID is the id of the round's own run.
+	RunID string `json:"run_id"`
+	// State says how the round has ended.
+	State State `json:"state"`
+	// Cause says why it has failed.
+	Cause string `json:"cause,omitempty"`
+	// Reason is a fixed word for the kind of the failure.
 	Reason plugins.Reason `json:"reason,omitempty"`
-	Table  string         `json:"table,omitempty"`
-	Hint   string         `json:"hint,omitempty"`
+	// Table is the failed table that the cause is about, in a job with many tables.
+	Table string `json:"table,omitempty"`
+	// Hint says what to do.
+	Hint string `json:"hint,omitempty"`
 	// Advice has the remedies of Hint as data.
 	Advice plugins.Advice `json:"advice,omitzero"`
-	// Facts say more about the cause; see Failure.
-	Facts          Facts     `json:"facts,omitzero"`
+	// Facts say as data what the cause says in words.
+	Facts Facts `json:"facts,omitzero"`
+	// Ended is when the round has ended, and DurationMillis how long it has taken.
 	Ended          time.Time `json:"ended"`
 	DurationMillis int64     `json:"duration_ms"`
 	plugins.Counters
-	Changes *plugins.Changes  `json:"changes,omitempty"`
-	Log     *changelog.Report `json:"log,omitempty"`
+	// Changes is what a sync has done in the round.
+	Changes *plugins.Changes `json:"changes,omitempty"`
+	// Log is set if the round has read the log of its source.
+	Log *changelog.Report `json:"log,omitempty"`
 	// Schema names the tables whose definitions have changed, and all that is stale.
 	Schema string `json:"schema,omitempty"`
 }

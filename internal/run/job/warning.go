@@ -16,9 +16,11 @@ import (
 
 // Warning is something that the user should know, and that does not end the run.
 type Warning struct {
+	// Code is an error code, such as E3006, if the warning has one.
 	Code string `json:"code,omitempty"`
-	// Subject is the part that was checked, such as "reader" or "plan". It is SubjectLog for an event.
+	// Subject is the part that was checked, such as "reader" or "plan". It is "weft" for an event of the run.
 	Subject string `json:"subject"`
+	// Message says what has happened, and Hint what to do.
 	Message string `json:"message"`
 	Hint    string `json:"hint,omitempty"`
 	// Advice has the remedies of Hint as data.

@@ -2,12 +2,19 @@ package question
 
 // The kinds of questions about the files and the values that a job reads.
 const (
-	ChangedFiles     Kind = "changed-files"
-	TotalRow         Kind = "total-row"
-	SecondCopy       Kind = "second-copy"
-	CutFile          Kind = "cut-file"
+	// ChangedFiles: a file of an inbox has changed since it was loaded, or a new file looks like a loaded file.
+	ChangedFiles Kind = "changed-files"
+	// TotalRow: the last row of a file has the sum of the rows above.
+	TotalRow Kind = "total-row"
+	// SecondCopy: a new file of an inbox has the content and the dates of another one, so an append would double its rows. Or an
+	// append without --run-id has the files of the last load.
+	SecondCopy Kind = "second-copy"
+	// CutFile: a file or a pipe lacks the final line end that the earlier ones of its job had.
+	CutFile Kind = "cut-file"
+	// UnfinishedUpload: a run would remove the rows of a file that is still being uploaded, or lacks its marker.
 	UnfinishedUpload Kind = "unfinished-upload"
-	NextPage         Kind = "next-page"
+	// NextPage: a run would remove rows, although each of its JSON files names a next page.
+	NextPage Kind = "next-page"
 )
 
 // The answers to evidence that files would give a wrong result. Those with "always" last.

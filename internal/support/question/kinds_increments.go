@@ -2,14 +2,22 @@ package question
 
 // The kinds of questions about the position and the counts of an increment.
 const (
-	OldIncrement    Kind = "old-increment"
-	MissingRows     Kind = "missing-rows"
-	LateRows        Kind = "late-rows"
-	LoadedRange     Kind = "loaded-range"
+	// OldIncrement: the rerun of an old day would replace the rows of that day with the new rows of today.
+	OldIncrement Kind = "old-increment"
+	// MissingRows: the target has been rolled back, or the folder of an older day is gone.
+	MissingRows Kind = "missing-rows"
+	// LateRows: the job has missed rows that came late, and cannot add exactly those rows.
+	LateRows Kind = "late-rows"
+	// LoadedRange: a back-fill would load a range a second time.
+	LoadedRange Kind = "loaded-range"
+	// UnclearPosition: the position may belong to another job, or a changed where selects rows below it.
 	UnclearPosition Kind = "unclear-position"
-	RestoredTarget  Kind = "restored-target"
-	EmptiedTarget   Kind = "emptied-target"
-	ArchivedRows    Kind = "archived-rows"
+	// RestoredTarget: the target has been restored to an earlier position.
+	RestoredTarget Kind = "restored-target"
+	// EmptiedTarget: the target of an increment or an inbox is missing or empty, or an SQL table has lost most rows of the last runs.
+	EmptiedTarget Kind = "emptied-target"
+	// ArchivedRows: a table that an earlier release has synced by a column would lose its first row in a comparison.
+	ArchivedRows Kind = "archived-rows"
 )
 
 // The answers to EmptiedTarget besides Drained, and those to ArchivedRows.

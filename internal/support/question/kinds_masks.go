@@ -2,9 +2,12 @@ package question
 
 // The kinds of questions about masks.
 const (
+	// ShownColumn: a column may reveal values that the job masks or drops.
 	ShownColumn Kind = "shown-column"
+	// ChangedMask: you have added or removed a mask, and the target still has the old values.
 	ChangedMask Kind = "changed-mask"
-	MixedMasks  Kind = "mixed-masks"
+	// MixedMasks: the old rows of the target were written with other masks, perhaps by another job.
+	MixedMasks Kind = "mixed-masks"
 )
 
 var maskKinds = map[Kind]guard{

@@ -1,6 +1,7 @@
 package question
 
-// UnprotectedStaging is no BypassedPolicies, because the answer about a source must not hold for the target of the job.
+// UnprotectedStaging: a target has a row policy or a mask, which the staging table of its new rows would lack.
+// It is a kind of its own, because the answer about a source must not hold for the target of the job.
 const UnprotectedStaging Kind = "unprotected-staging"
 
 var policyKinds = map[Kind]guard{

@@ -2,14 +2,24 @@ package question
 
 // The kinds of questions about evidence in a database, a topic or a metastore.
 const (
-	OpenTransaction  Kind = "open-transaction"
+	// OpenTransaction: a copy of a Kafka topic would lack the records that follow an open transaction.
+	OpenTransaction Kind = "open-transaction"
+	// ForgottenChanges: a sync would fill an empty target from a topic that has deleted its first records.
 	ForgottenChanges Kind = "forgotten-changes"
-	UnsearchedKeys   Kind = "unsearched-keys"
-	WiderKey         Kind = "wider-key"
-	UncheckedRows    Kind = "unchecked-rows"
+	// UnsearchedKeys: an upsert could not search all rows for duplicate keys.
+	UnsearchedKeys Kind = "unsearched-keys"
+	// WiderKey: an upsert or a sync by a column finds rows by a key with more columns than that of the source, so a change there adds
+	// a second row.
+	WiderKey Kind = "wider-key"
+	// UncheckedRows: a Hive table has a CHECK constraint that weft does not test.
+	UncheckedRows Kind = "unchecked-rows"
+	// PublishedStaging: a subscriber of a PostgreSQL target may stop at the staging tables of a sync.
 	PublishedStaging Kind = "published-staging"
+	// BypassedPolicies: a job would read the files of a Hive table, to which Ranger's row filters and masks do not apply.
 	BypassedPolicies Kind = "bypassed-policies"
-	ForbiddenTables  Kind = "forbidden-tables"
+	// ForbiddenTables: the account may no longer read tables that the job has synced or replaced, so their targets would keep old
+	// rows.
+	ForbiddenTables Kind = "forbidden-tables"
 )
 
 var storeKinds = map[Kind]guard{

@@ -14,6 +14,7 @@ import (
 
 // Question is what a guard wants to know about one table. It has no value of a row.
 type Question struct {
+	// Kind says what has happened.
 	Kind Kind `json:"kind"`
 	// Subject names the columns, the day or the run that the question is about. It is empty for the whole table.
 	Subject string `json:"subject,omitempty"`
@@ -25,8 +26,9 @@ type Question struct {
 	// Evidence is a digest of what else the guard has found. Another digest is another danger.
 	Evidence string `json:"evidence,omitempty"`
 	// CanRemove says that the target has proven which rows are those of an unfinished run, or of changed files.
-	CanRemove bool     `json:"removable,omitempty"`
-	Answers   []Answer `json:"answers,omitempty"`
+	CanRemove bool `json:"removable,omitempty"`
+	// Answers has the possible answers.
+	Answers []Answer `json:"answers,omitempty"`
 }
 
 // Answer is one way past a refusal.

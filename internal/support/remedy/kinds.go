@@ -94,9 +94,12 @@ var (
 )
 
 const (
+	// kindSetting: give the Key of job.setting the Value.
 	kindSetting plugins.RemedyKind = "setting"
+	// kindCommand: run the command in Value.
 	kindCommand plugins.RemedyKind = "command"
-	kindSQL     plugins.RemedyKind = "sql"
+	// kindSQL: let an administrator run the statements in Value.
+	kindSQL plugins.RemedyKind = "sql"
 )
 
 // Reader sets a key of the reader that has no flag of its own. value may be empty.

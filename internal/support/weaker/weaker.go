@@ -80,7 +80,10 @@ func Warn(log *slog.Logger, c Code) { log.Warn(c.Message(), "subject", Subject) 
 
 // Way is one entry of a result.
 type Way struct {
-	Code    Code   `json:"code"`
+	// Code names the way. Plugins add `no_lock` (withNoLock of SQL Server), `row_security` (PostgreSQL), `fast_load` (fastLoad of
+	// Elasticsearch) and `no_wal` (HBase without its log).
+	Code Code `json:"code"`
+	// Message says what the run does not promise.
 	Message string `json:"message"`
 	// Tables has the first tables that it concerns, in a job with many tables.
 	Tables []string `json:"tables,omitempty"`
