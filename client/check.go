@@ -20,6 +20,7 @@ type CheckOptions struct {
 
 // CheckReport has all that a check has found.
 type CheckReport struct {
+	// Checks has the outcome of each check.
 	Checks []CheckResult `json:"checks"`
 	// Diagnostics are those of the job file.
 	Diagnostics []Diagnostic `json:"diagnostics"`

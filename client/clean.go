@@ -24,12 +24,14 @@ func (c *Client) Clean(ctx context.Context, o CleanOptions) (*CleanReport, error
 
 // CleanReport says what Clean has found.
 type CleanReport struct {
+	// DryRun says that nothing was removed.
 	DryRun bool `json:"dry_run"`
 	// Removed lists what was removed, or would be. Kept lists what is old enough but must stay.
 	Removed []CleanItem `json:"removed"`
 	Kept    []CleanItem `json:"kept"`
 	// Young counts runs and programs that are not old enough.
-	Young int   `json:"young"`
+	Young int `json:"young"`
+	// Files and Bytes are the size of what was removed, or would be.
 	Files int   `json:"files"`
 	Bytes int64 `json:"bytes"`
 }
@@ -42,9 +44,11 @@ type CleanItem struct {
 	Run string `json:"run,omitempty"`
 	// Table is set for what one table of a run has left.
 	Table string `json:"table,omitempty"`
-	Path  string `json:"path"`
-	Files int    `json:"files"`
-	Bytes int64  `json:"bytes"`
+	// Path is where the item is.
+	Path string `json:"path"`
+	// Files and Bytes are its size.
+	Files int   `json:"files"`
+	Bytes int64 `json:"bytes"`
 	// Age is the time since it was last changed, in seconds.
 	AgeSeconds int64 `json:"age_seconds"`
 	// Why is the reason for keeping it, or a remark.

@@ -45,16 +45,19 @@ type DiffOptions struct {
 // Diff is the result of a comparison.
 type Diff struct {
 	// State is equal, different, or behind if only lagging tables are not equal. ExitCode is 0 if it is equal, and else 4.
-	State    string      `json:"state"`
-	ExitCode int         `json:"exit_code"`
-	Tables   []TableDiff `json:"tables"`
+	State    string `json:"state"`
+	ExitCode int    `json:"exit_code"`
+	// Tables has the outcome for each table.
+	Tables []TableDiff `json:"tables"`
 	// ExtraTables are only in the target, and are no difference. They are listed only if all tables are compared.
 	ExtraTables []string `json:"extra_tables,omitempty"`
 }
 
 // TableDiff is the result for one table.
 type TableDiff struct {
-	Table  string `json:"table"`
+	// Table is the name in the source.
+	Table string `json:"table"`
+	// Target is what it was compared with.
 	Target string `json:"target"`
 	// State is equal, different, missing if the target has no such table, or behind if the only unequal rows are Pending.
 	State string `json:"state"`

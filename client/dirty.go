@@ -23,17 +23,22 @@ type DirtyOptions struct {
 
 // DirtyRows has the selected dirty rows of a run. Dirty counts all of them.
 type DirtyRows struct {
-	RunID string     `json:"run_id"`
-	Dirty int64      `json:"rows_dirty"`
-	Rows  []DirtyRow `json:"rows"`
+	// RunID names the run.
+	RunID string `json:"run_id"`
+	// Dirty counts all dirty rows of the run.
+	Dirty int64 `json:"rows_dirty"`
+	// Rows are those that were asked for.
+	Rows []DirtyRow `json:"rows"`
 	// Tables has the tables with dirty rows, of a run with many tables.
 	Tables []DirtyTable `json:"tables,omitempty"`
 }
 
 // DirtyTable counts the dirty rows of one table.
 type DirtyTable struct {
+	// Table is the name of the table.
 	Table string `json:"table"`
-	Dirty int64  `json:"rows_dirty"`
+	// Dirty counts its dirty rows.
+	Dirty int64 `json:"rows_dirty"`
 }
 
 // Dirty returns the rows that the run refused, each of them once, however often the run was resumed.

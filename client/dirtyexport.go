@@ -9,9 +9,12 @@ import (
 
 // DirtyExport says what an export wrote.
 type DirtyExport struct {
+	// RunID names the run.
 	RunID string `json:"run_id"`
-	File  string `json:"file"`
-	Rows  int64  `json:"rows"`
+	// File is the file with the rows.
+	File string `json:"file"`
+	// Rows counts the rows in it.
+	Rows int64 `json:"rows"`
 	// Without and Cut count the rows omitted from a .csv file: those without columns, and those with a
 	// truncated value.
 	Without int64 `json:"rows_without_columns"`
@@ -19,7 +22,8 @@ type DirtyExport struct {
 	// the clear value of a masked or dropped column, and those that need a transform which a replay cannot repeat.
 	Hidden        int64 `json:"rows_hidden,omitempty"`
 	Untransformed int64 `json:"rows_untransformed,omitempty"`
-	Cut           int64 `json:"rows_cut"`
+	// Cut counts the rows that a .csv file omits because a value was shortened.
+	Cut int64 `json:"rows_cut"`
 	// Formulas counts values of a .csv that a spreadsheet would execute.
 	Formulas int64 `json:"formulas"`
 }
@@ -64,7 +68,8 @@ type DirtyReplay struct {
 	Variables []string `json:"variables"`
 	// Changed lists how the writer's settings differ from the original.
 	Changed []string `json:"changed"`
-	Command string   `json:"command"`
+	// Command loads the corrected rows.
+	Command string `json:"command"`
 	// IsKept says that the .csv file existed, and was not changed.
 	IsKept bool `json:"kept,omitempty"`
 	// IsUnfinished says that the run has not succeeded, so it may refuse more rows.

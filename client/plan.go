@@ -14,10 +14,14 @@ import (
 
 // Remark is what a plugin says about a plan. Grade is OK, NOTE, WARN or FAIL, and Key names a setting.
 type Remark struct {
+	// Grade is OK, NOTE, WARN or FAIL.
 	Grade string `json:"grade"`
-	Key   string `json:"key,omitempty"`
-	Text  string `json:"message"`
-	Hint  string `json:"hint,omitempty"`
+	// Key names the setting that it is about.
+	Key string `json:"key,omitempty"`
+	// Text is the remark itself.
+	Text string `json:"message"`
+	// Hint says what to do.
+	Hint string `json:"hint,omitempty"`
 	// Advice has the remedies of Hint as data.
 	Advice plugins.Advice `json:"advice,omitzero"`
 	// Reason tells the kind of some remarks.
@@ -27,23 +31,36 @@ type Remark struct {
 // StartPosition is where the next run of an incremental job would start. Verb is "run" for the local back end,
 // and "submit" for the cluster. Text is empty if the position could not be read.
 type StartPosition struct {
-	Verb     string `json:"verb"`
+	// Verb is "run" for this machine, and "submit" for the cluster.
+	Verb string `json:"verb"`
+	// Position is the id of the position, and Location its value.
 	Position string `json:"position,omitempty"`
 	Location string `json:"location"`
-	Text     string `json:"message"`
+	// Text says where the next run starts. It is empty if the position could not be read.
+	Text string `json:"message"`
 }
 
 // Plan is what a job would do. Remarks are about its columns and splits, and Target has those about its target.
 type Plan struct {
-	Job       *Spec             `json:"job"`
-	Columns   []plugins.Column  `json:"columns"`
-	Targets   []plugins.Column  `json:"target_columns"`
-	Splits    []PlannedSplit    `json:"splits"`
-	Until     string            `json:"until,omitempty"`
-	Begins    []StartPosition   `json:"positions,omitempty"`
-	Remarks   []Remark          `json:"remarks"`
-	Target    []Remark          `json:"target"`
-	Size      plan.Size         `json:"size"`
+	// Job is the job as weft has understood it, with its secrets masked.
+	Job *Spec `json:"job"`
+	// Columns are those that the job reads.
+	Columns []plugins.Column `json:"columns"`
+	// Targets are the columns of the target.
+	Targets []plugins.Column `json:"target_columns"`
+	// Splits are the parts in which the source is read.
+	Splits []PlannedSplit `json:"splits"`
+	// Until is the value up to which an incremental run would read.
+	Until string `json:"until,omitempty"`
+	// Begins says where the next run of an incremental job would start.
+	Begins []StartPosition `json:"positions,omitempty"`
+	// Remarks are about the columns and the splits.
+	Remarks []Remark `json:"remarks"`
+	// Target has the remarks about the target.
+	Target []Remark `json:"target"`
+	// Size says what the run would use.
+	Size plan.Size `json:"size"`
+	// Guarantee says how often a row can arrive in the target, and Why gives the reason.
 	Guarantee plugins.Guarantee `json:"guarantee"`
 	Why       string            `json:"guarantee_why"`
 	// Delivery says when rows become visible, when old ones are removed, and what a repeated row does.
@@ -77,9 +94,13 @@ type StaleTable = job.StaleTable
 
 // PlannedSplit is a part of the source. Rows is an estimate, or -1. Explain is its query.
 type PlannedSplit struct {
-	ID      int    `json:"id"`
-	Label   string `json:"label"`
-	Rows    int64  `json:"rows"`
+	// ID is the number of the split.
+	ID int `json:"id"`
+	// Label says which part of the source it reads.
+	Label string `json:"label"`
+	// Rows is an estimate, or -1.
+	Rows int64 `json:"rows"`
+	// Explain is its query.
 	Explain string `json:"explain,omitempty"`
 }
 
@@ -93,20 +114,34 @@ func (c *Client) Plan(ctx context.Context, j *Job) (*Plan, error) {
 // its columns and its target that are not OK, and says why the table cannot be planned. For its columns and splits,
 // plan the job with only this table; see [Job.WithTable].
 type TablePlan struct {
-	Table     string            `json:"table"`
-	Sources   []string          `json:"sources"`
-	Target    string            `json:"target"`
-	Rows      int64             `json:"rows"`
-	Columns   int               `json:"columns"`
-	Hidden    []string          `json:"hidden_columns,omitempty"`
-	Splits    int               `json:"splits"`
-	Until     string            `json:"until,omitempty"`
-	Begins    []StartPosition   `json:"positions,omitempty"`
+	// Table is the name of the table in the job.
+	Table string `json:"table"`
+	// Sources are the tables that are read for it.
+	Sources []string `json:"sources"`
+	// Target is where its rows go.
+	Target string `json:"target"`
+	// Rows is an estimate, or -1.
+	Rows int64 `json:"rows"`
+	// Columns counts its columns.
+	Columns int `json:"columns"`
+	// Hidden names the columns of the source that the transforms drop or replace.
+	Hidden []string `json:"hidden_columns,omitempty"`
+	// Splits counts its splits.
+	Splits int `json:"splits"`
+	// Until is the value up to which an incremental run would read.
+	Until string `json:"until,omitempty"`
+	// Begins says where its next run would start.
+	Begins []StartPosition `json:"positions,omitempty"`
+	// Guarantee says how often a row can arrive in the target.
 	Guarantee plugins.Guarantee `json:"guarantee,omitempty"`
-	DDL       []string          `json:"ddl,omitempty"`
-	Remarks   []Remark          `json:"remarks"`
-	ExitCode  int               `json:"exit_code"`
+	// DDL has the statements that create or change the target.
+	DDL []string `json:"ddl,omitempty"`
+	// Remarks has those that are not OK, and says why the table cannot be planned.
+	Remarks []Remark `json:"remarks"`
+	// ExitCode is that of its first failure, or 0.
+	ExitCode int `json:"exit_code"`
 
+	// SchemaChanges say how the definition of an existing target would change.
 	SchemaChanges *plugins.SchemaChanges `json:"schema_changes,omitempty"`
 }
 

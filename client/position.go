@@ -10,10 +10,14 @@ import (
 
 // Position is where an incremental job continues. Position is its id, Location its value, and Run has set it.
 type Position struct {
-	Job       string `json:"job"`
-	Position  string `json:"position"`
-	Location  string `json:"location"`
-	Run       string `json:"run_id"`
+	// Job is the name of the job.
+	Job string `json:"job"`
+	// Position is the id of the position, and Location its value.
+	Position string `json:"position"`
+	Location string `json:"location"`
+	// Run is the run that has set it.
+	Run string `json:"run_id"`
+	// Source, Condition and Target say which rows the position belongs to, and where they go.
 	Source    string `json:"source"`
 	Condition string `json:"condition"`
 	Target    string `json:"target"`
@@ -32,11 +36,16 @@ type Increment = job.Increment
 
 // PositionHistory says where the next run of a job starts, and how its position has got there.
 type PositionHistory struct {
-	History  []Increment `json:"history"`
-	Job      string      `json:"job"`
-	Location string      `json:"location"`
-	Message  string      `json:"message"`
-	Position string      `json:"position"`
+	// History has the runs and the changes that have led to the position.
+	History []Increment `json:"history"`
+	// Job is the name of the job.
+	Job string `json:"job"`
+	// Location is the value of the position.
+	Location string `json:"location"`
+	// Message says where the next run starts.
+	Message string `json:"message"`
+	// Position is the id of the position.
+	Position string `json:"position"`
 	// Table is set for a job with many tables. If the next run of that table would be refused, Message says why, Hint
 	// what to do, and ExitCode is not 0.
 	Table    string `json:"table,omitempty"`
@@ -60,9 +69,13 @@ func (c *Client) PositionsOfTables(ctx context.Context, on Backend, j *Job) ([]P
 
 // PositionChange is a position that was set. An empty location is the start of the job.
 type PositionChange struct {
-	Job      string `json:"job"`
+	// Job is the name of the job.
+	Job string `json:"job"`
+	// Location is the new value. It is empty after a reset.
 	Location string `json:"location"`
+	// Position is the id of the position.
 	Position string `json:"position"`
+	// Previous is the value before the change.
 	Previous string `json:"previous_location"`
 	// Table is set for a job with many tables.
 	Table string `json:"table,omitempty"`

@@ -100,6 +100,7 @@ type TableResult = job.TableResult
 
 // TableStatus is one table of a run, with all that a Result says about it. Its State is ACCEPTED if it has not begun.
 type TableStatus struct {
+	// Table is the name of the table, and Target is where its rows go.
 	Table  string `json:"table"`
 	Target string `json:"target"`
 	*Result

@@ -10,11 +10,13 @@ import (
 
 // Verification is the comparison of a target with what a run wrote to it.
 type Verification struct {
+	// RunID names the run.
 	RunID string `json:"run_id"`
 	// State is "verified", "mismatch", or "incomplete" if nothing differs but the run has not succeeded.
 	// With many tables it is that of the worst table.
-	State    string `json:"state"`
-	ExitCode int    `json:"exit_code"`
+	State string `json:"state"`
+	// ExitCode is that of the command.
+	ExitCode int `json:"exit_code"`
 	// Report has the number of Units and Rows, their Hash, and the Mismatches.
 	*verify.Report
 	// Diff is set if a synced table was compared with its source. The Report then has neither Units nor a Hash.
@@ -26,9 +28,11 @@ type Verification struct {
 // TableVerification is the Verification of one table. Its State is "unverified" if the table could not be compared.
 // Cause and Hint then say why.
 type TableVerification struct {
+	// Table is the name of the table, and Target is where its rows went.
 	Table  string `json:"table"`
 	Target string `json:"target"`
 	Verification
+	// Cause says why the table could not be verified, and Hint what to do.
 	Cause string `json:"cause,omitempty"`
 	Hint  string `json:"hint,omitempty"`
 }

@@ -18,6 +18,7 @@ type Part []PartValue
 
 // PartValue is the value that all rows of a Part have in one column.
 type PartValue struct {
+	// Column and Value say which value a column has in all rows of the part.
 	Column string `json:"column"`
 	Value  string `json:"value"`
 }

@@ -42,6 +42,7 @@ const (
 
 // Removal says which existing rows a run removes.
 type Removal struct {
+	// Extent says how much of the target is removed.
 	Extent Extent `json:"extent,omitempty"`
 	// Key is the setting that causes it, such as "writeMode".
 	Key string `json:"key,omitempty"`

@@ -68,12 +68,16 @@ const (
 
 // Description is what users can know of a plugin. Its JSON is the output of `weft plugins show`.
 type Description struct {
-	Name    string `json:"name"`
+	// Name is what a job calls the plugin.
+	Name string `json:"name"`
+	// Summary says what it is for.
 	Summary string `json:"summary"`
-	Reads   bool   `json:"reads"`
-	Writes  bool   `json:"writes"`
+	// Reads and Writes say whether it can be a source and a target.
+	Reads  bool `json:"reads"`
+	Writes bool `json:"writes"`
 	// Reader and Writer have the order of the config's fields. Nested settings follow their object.
 	Reader []Setting `json:"reader_options,omitempty"`
 	Writer []Setting `json:"writer_options,omitempty"`
-	Sample string    `json:"sample,omitempty"`
+	// Sample is a commented job that uses the plugin.
+	Sample string `json:"sample,omitempty"`
 }

@@ -35,7 +35,8 @@ type Report struct {
 	Notes    []Finding `json:"notes"`
 	// Missing has the objects that the target lacks, and that the cut-over cannot add.
 	Missing []catalogues.Item `json:"missing"`
-	Tables  []Proof           `json:"tables"`
+	// Tables says for each table when all its rows were last equal.
+	Tables []Proof `json:"tables"`
 	// SourceSQL and TargetSQL are what an administrator must run on each side, such as grants. They solve some of the problems.
 	SourceSQL Script `json:"source_sql,omitempty"`
 	TargetSQL Script `json:"target_sql,omitempty"`
@@ -49,7 +50,8 @@ type Report struct {
 	// RemovedSlot is the replication slot that this command has removed from the source.
 	RemovedSlot string `json:"removed_slot,omitempty"`
 	// IsReversed says that a sync from the new database into the old one can begin without a copy.
-	IsReversed     bool  `json:"reversed,omitempty"`
+	IsReversed bool `json:"reversed,omitempty"`
+	// DurationMillis is how long the command took, in milliseconds.
 	DurationMillis int64 `json:"duration_ms"`
 }
 
@@ -80,7 +82,9 @@ func (s *Script) take(hint plugins.Advice) string {
 type Finding struct {
 	// Kind is a word for programs, such as "writes" or "missing".
 	Kind string `json:"kind"`
+	// Text says what was found.
 	Text string `json:"text"`
+	// Hint says what to do.
 	Hint string `json:"hint,omitempty"`
 	// Tables has all tables that it concerns. Text names only the first ones.
 	Tables []string `json:"tables,omitempty"`
@@ -88,10 +92,12 @@ type Finding struct {
 
 // Proof says when a table was last proved equal to its source.
 type Proof struct {
+	// Table is the name of the table.
 	Table string `json:"table"`
 	// Proved is zero if the table has no proof yet. The log has shown all changes since then.
-	Proved     time.Time `json:"proved,omitzero"`
-	AgeSeconds *float64  `json:"age_seconds,omitempty"`
+	Proved time.Time `json:"proved,omitzero"`
+	// AgeSeconds is the age of the proof.
+	AgeSeconds *float64 `json:"age_seconds,omitempty"`
 }
 
 // OldestProof returns the table with the oldest proof, or one without any. It is zero without tables.

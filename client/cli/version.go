@@ -12,12 +12,18 @@ import (
 
 // build says what this program is.
 type build struct {
+	// Version is the release of weft.
 	Version string `json:"version"`
-	Commit  string `json:"commit,omitempty"`
-	Time    string `json:"time,omitempty"`
-	Go      string `json:"go"`
-	OS      string `json:"os"`
-	Arch    string `json:"arch"`
+	// Commit is the revision of the source.
+	Commit string `json:"commit,omitempty"`
+	// Time is when that revision was made.
+	Time string `json:"time,omitempty"`
+	// Go is the version of the compiler.
+	Go string `json:"go"`
+	// OS is the operating system.
+	OS string `json:"os"`
+	// Arch is the kind of processor.
+	Arch string `json:"arch"`
 
 	dirty string // "-dirty" if the source had uncommitted changes
 }

@@ -21,7 +21,8 @@ import (
 // CheckResult is the result of one check. Grade is its severity as a word: OK, NOTE, WARN or FAIL.
 type CheckResult struct {
 	Severity plugins.Severity `json:"-"`
-	Grade    string           `json:"grade"`
+	// Grade is OK, NOTE, WARN or FAIL.
+	Grade string `json:"grade"`
 	job.Warning
 	// Retry is set for a failure. It says whether the same command can pass the check later.
 	Retry job.Retry `json:"retry,omitempty"`

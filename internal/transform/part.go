@@ -14,8 +14,10 @@ import (
 
 // Part is the last step of a job that loads one part of its target, such as a day. It makes sure that each row belongs there.
 type Part struct {
-	Values plugins.Part      `json:"values"`
-	Place  plugins.PartPlace `json:"place"`
+	// Values select the part of the target.
+	Values plugins.Part `json:"values"`
+	// Place says where the target keeps these values.
+	Place plugins.PartPlace `json:"place"`
 }
 
 // Part returns nil if the job loads its whole target.

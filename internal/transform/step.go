@@ -12,8 +12,10 @@ type Step struct {
 	Where string `json:"where,omitempty"`
 	// Columns replace the columns of their names, or follow the others.
 	Columns []Computed `json:"columns,omitempty"`
-	Rename  []Rename   `json:"rename,omitempty"`
-	Drop    []string   `json:"drop,omitempty"`
+	// Rename gives columns new names.
+	Rename []Rename `json:"rename,omitempty"`
+	// Drop lists the columns that do not pass.
+	Drop []string `json:"drop,omitempty"`
 	// Keep lists the only columns that pass, in their new order. Columns that the step adds follow, unless they are listed.
 	Keep []string `json:"keep,omitempty"`
 	// Optional has names in Columns, Rename and Drop. Their entries apply only to a table that has the column.
@@ -36,29 +38,38 @@ type Step struct {
 
 // Computed is a column and its expression.
 type Computed struct {
-	Name       string `json:"name"`
+	// Name is the column.
+	Name string `json:"name"`
+	// Expression computes its value.
 	Expression string `json:"expression"`
 }
 
 // Rename gives a column another name.
 type Rename struct {
+	// From and To are the old and the new name of a column.
 	From string `json:"from"`
 	To   string `json:"to"`
 }
 
 // Transformer is a call of a transformer of DataX. Column counts from 0.
 type Transformer struct {
-	Name      string   `json:"name"`
-	Column    int      `json:"column"`
+	// Name is that of the transformer.
+	Name string `json:"name"`
+	// Column counts from 0.
+	Column int `json:"column"`
+	// Arguments are its parameters.
 	Arguments []string `json:"arguments"`
 }
 
 // Places says where the parts of a Step are in the job file, because types are checked without that file. The lists
 // are in the order of those of the Step.
 type Places struct {
-	File    string  `json:"file"`
-	Step    Place   `json:"step"`
-	Where   Place   `json:"where,omitempty"`
+	// File is the job file.
+	File string `json:"file"`
+	// Step and Where are the places of the step and of its condition.
+	Step  Place `json:"step"`
+	Where Place `json:"where,omitempty"`
+	// Columns, Rename, Drop and Keep have the places of the step's entries, in their order.
 	Columns []Place `json:"columns,omitempty"`
 	Rename  []Place `json:"rename,omitempty"`
 	Drop    []Place `json:"drop,omitempty"`

@@ -58,14 +58,18 @@ const (
 
 // Step is one scenario with its outcome.
 type Step struct {
-	Name    string  `json:"name"`
+	// Name is that of the scenario.
+	Name string `json:"name"`
+	// Outcome is ok, failed, or skipped if the target lacks what the step needs.
 	Outcome Outcome `json:"outcome"`
 	// Text says what the step has shown, or why it has not passed. It may have names and hosts.
 	Text string `json:"text"`
+	// Hint says what to do.
 	Hint string `json:"hint,omitempty"`
 	// Facts are the command, the exit code and the error codes of a failure. They have no names and no hosts.
-	Facts  string `json:"facts,omitempty"`
-	Millis int64  `json:"duration_ms"`
+	Facts string `json:"facts,omitempty"`
+	// Millis is how long the step took, in milliseconds.
+	Millis int64 `json:"duration_ms"`
 }
 
 // Result is the outcome of a trial.

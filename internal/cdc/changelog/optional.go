@@ -80,9 +80,11 @@ func AwaitTransactions(ctx context.Context, log cdc.Log, ids []string) error {
 
 // Origin is where a job wants to begin: at an offset of a file, or at a time in milliseconds. Each part may be zero.
 type Origin struct {
+	// File and Offset are a place in the log.
 	File   string `json:"file,omitempty"`
 	Offset int64  `json:"offset,omitempty"`
-	Millis int64  `json:"millis,omitempty"`
+	// Millis is a time, in milliseconds.
+	Millis int64 `json:"millis,omitempty"`
 }
 
 // Locator is a cdc.Log that keeps its past for any consumer.
@@ -93,10 +95,12 @@ type Locator interface {
 
 // Slot is a replication slot. It makes a server keep its log for one consumer.
 type Slot struct {
+	// Name is that of the replication slot.
 	Name string `json:"name"`
 	// State is "active" while it is read, "lost" if the server has removed its log, and otherwise "idle".
-	State         string `json:"state"`
-	RetainedBytes int64  `json:"retained_bytes"`
+	State string `json:"state"`
+	// RetainedBytes is how much of its log the server keeps for the slot.
+	RetainedBytes int64 `json:"retained_bytes"`
 }
 
 // SlotKeeper is a cdc.Source whose server has replication slots.

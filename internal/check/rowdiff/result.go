@@ -2,7 +2,9 @@ package rowdiff
 
 // Counts are the numbers of rows of a comparison.
 type Counts struct {
-	Equal   int64 `json:"equal"`
+	// Equal rows are the same on both sides.
+	Equal int64 `json:"equal"`
+	// Changed rows have the same key on both sides, but other values.
 	Changed int64 `json:"changed"`
 	// Missing rows are only in the source, and Extra ones only in the target.
 	Missing int64 `json:"missing"`

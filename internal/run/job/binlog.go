@@ -13,6 +13,7 @@ import (
 // Binlog is what a job with a binlogreader has beyond a history of MySQL. Its tables share one target, unless that has a HiveName.
 type Binlog struct {
 	history.OldLayout
+	// Start is where the job begins in the log.
 	Start changelog.Origin `json:"start,omitzero"`
 	// HiveName is the writer's analyticalRules, and HiveColumns its tablesColumn. Groups has the name that distributeTable
 	// gives a table of the source.
@@ -23,6 +24,7 @@ type Binlog struct {
 
 // HiveColumn is one of tablesColumn.
 type HiveColumn struct {
+	// Key, Type and Comment are the name, the type and the comment of a column.
 	Key     string `json:"key"`
 	Type    string `json:"type"`
 	Comment string `json:"comment,omitempty"`

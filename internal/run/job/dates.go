@@ -25,6 +25,7 @@ type Dates struct {
 
 // DatePart is a date in a text, or what stands between such dates.
 type DatePart struct {
+	// Value is the text of this part.
 	Value string `json:"value"`
 	// Variable is set for a date, such as "today:yyyy-MM-dd". Params has the parameters on which it depends.
 	Variable string            `json:"variable,omitempty"`

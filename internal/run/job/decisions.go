@@ -14,9 +14,12 @@ import (
 // Decisions are what the user has allowed one run. They override settings of its plugins, but leave the job the same, so
 // that a failed run can continue with them.
 type Decisions struct {
+	// AllowMassDelete lets a run delete unusually many rows.
 	AllowMassDelete bool `json:"allowMassDelete,omitempty"`
-	TakeOver        bool `json:"takeOver,omitempty"`
-	ReplaceOldDay   bool `json:"replaceOldDay,omitempty"`
+	// TakeOver lets a sync take over a target that it has not filled.
+	TakeOver bool `json:"takeOver,omitempty"`
+	// ReplaceOldDay lets a sync replace the snapshot of a day although it has written a later one.
+	ReplaceOldDay bool `json:"replaceOldDay,omitempty"`
 	// AllowOlder lets a load overwrite the rows of a newer one.
 	AllowOlder bool `json:"allowOlder,omitempty"`
 	// OnGap is compare for a sync, and restart or skip for a history.

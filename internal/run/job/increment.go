@@ -10,6 +10,7 @@ import (
 // Both are written like startLocation. Without From it begins where the first run of the job begins.
 // Without Until it ends at the position.
 type Range struct {
+	// From and Until bound the values that a back-fill reads. From is exclusive, and Until inclusive.
 	From  string `json:"from,omitempty"`
 	Until string `json:"until,omitempty"`
 }

@@ -13,9 +13,11 @@ import (
 // The plan of a run holds its entry, and the commit adds it to the history.
 type Increment struct {
 	// Number counts the entries of a position from 1.
-	Number int           `json:"number,omitempty"`
-	Kind   IncrementKind `json:"kind"`
-	Run    string        `json:"run,omitempty"`
+	Number int `json:"number,omitempty"`
+	// Kind says what has made the entry.
+	Kind IncrementKind `json:"kind"`
+	// Run is the id of its run.
+	Run string `json:"run,omitempty"`
 	// Planned is the time of the run's plan.
 	Planned time.Time `json:"planned,omitzero"`
 	// LogicalDate is the time for which a scheduler has run the job. It is zero if none was named, and in entries of weft 0.7.0.
@@ -28,8 +30,10 @@ type Increment struct {
 	// ColumnKind is that of the increasing column, which gives From and Until their meaning. It is empty if it is unknown.
 	ColumnKind string `json:"column_kind,omitempty"`
 	// Source has only what may differ between the runs of a position: query, condition and start.
-	Source    plugins.Stream    `json:"source,omitzero"`
-	Target    plugins.Target    `json:"target,omitzero"`
+	Source plugins.Stream `json:"source,omitzero"`
+	// Target is where the rows went.
+	Target plugins.Target `json:"target,omitzero"`
+	// Variables has the values of the job's variables in that run.
 	Variables map[string]string `json:"variables,omitempty"`
 	// Removal is what the run has removed from its target. Replaces has the IDs of the entries whose
 	// rows are gone with it.

@@ -45,18 +45,44 @@ func (s *sources) declarations(importPath string) []*ast.GenDecl {
 // fieldComments returns the doc comment of each field of a struct, by the name of the field.
 func (s *sources) fieldComments(of reflect.Type) map[string]string {
 	comments := map[string]string{}
-	for _, d := range s.declarations(of.PkgPath()) {
+	for _, field := range s.fields(of.PkgPath(), of.Name()) {
+		for _, name := range field.Names {
+			comments[name.Name] = oneLine(field.Doc)
+		}
+	}
+	return comments
+}
+
+// fields returns the fields of a struct, also of one that is declared as type A B or type A other.B.
+func (s *sources) fields(importPath, name string) []*ast.Field {
+	for _, d := range s.declarations(importPath) {
 		for _, spec := range d.Specs {
-			if named, ok := spec.(*ast.TypeSpec); ok && named.Name.Name == of.Name() {
-				for _, field := range named.Type.(*ast.StructType).Fields.List {
-					for _, name := range field.Names {
-						comments[name.Name] = oneLine(field.Doc)
-					}
+			if named, ok := spec.(*ast.TypeSpec); ok && named.Name.Name == name {
+				switch declared := named.Type.(type) {
+				case *ast.StructType:
+					return declared.Fields.List
+				case *ast.Ident:
+					return s.fields(importPath, declared.Name)
+				case *ast.SelectorExpr:
+					return s.fields(s.imported(importPath, declared.X.(*ast.Ident).Name), declared.Sel.Name)
 				}
 			}
 		}
 	}
-	return comments
+	s.t.Errorf("%s has no struct %s", importPath, name)
+	return nil
+}
+
+// imported returns the path of the package that another one imports under this name.
+func (s *sources) imported(by, name string) string {
+	for _, d := range s.declarations(by) {
+		for _, spec := range d.Specs {
+			if i, ok := spec.(*ast.ImportSpec); ok && strings.HasSuffix(i.Path.Value, "/"+name+`"`) {
+				return strings.Trim(i.Path.Value, `"`)
+			}
+		}
+	}
+	return ""
 }
 
 // constant is one value of a string type.

@@ -43,7 +43,8 @@ func (r Role) Includes(other Role) bool {
 type User struct {
 	// Name begins with "token:" for an API token.
 	Name string `json:"name"`
-	Role Role   `json:"role"`
+	// Role is viewer, operator or editor.
+	Role Role `json:"role"`
 }
 
 // validName matches the names of local accounts and tokens. It has no character that a directory would ignore.
