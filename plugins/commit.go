@@ -57,8 +57,9 @@ type Op struct {
 	Data json.RawMessage `json:"data,omitempty"`
 }
 
-// Changes counts what a sync does to the rows of its target. A row that is marked as deleted counts as deleted.
+// Changes counts what a sync does to the rows of its target.
 type Changes struct {
+	// Inserted, Updated, Deleted and Unchanged count the rows of the target. A row that is only marked as deleted counts as deleted.
 	Inserted  int64 `json:"inserted"`
 	Updated   int64 `json:"updated"`
 	Deleted   int64 `json:"deleted"`

@@ -69,28 +69,26 @@ func Compare(ctx context.Context, o Options, copies []Copy) Report {
 		lacks[i].Hint, lacks[i].Advice = o.Spec.FrontEnd().Spell(c.hint(inventory.Kind(l.Kind))).Fields()
 		if !slices.ContainsFunc(c.missing, func(m missing) bool { return m.Kind == l.Kind && !m.AtCutover }) {
 			lacks[i].Hint, lacks[i].Advice = "weft cutover adds them", remedy.None
+			continue
 		}
-		if lacks[i].Hint == "" && c.isUnasked(inventory.Kind(l.Kind)) {
-			lacks[i].Hint = UnaskedHint
-		}
+		lacks[i].IsUnasked = c.isUnasked(inventory.Kind(l.Kind))
 	}
 	slices.Sort(c.checks)
 	return Report{Lacks: lacks, Checks: slices.Compact(c.checks), IsPartial: c.isPartial}
 }
 
-// UnaskedHint is the hint of harmless objects that the job does not ask for, unless their hint names a value of --with.
-// The summary does not warn of either.
-const UnaskedHint = "the job does not ask for them"
-
 // isUnasked reports whether the job does not ask for a kind of objects, and no row is lost or shown to others without them.
 func (c *comparison) isUnasked(kind inventory.Kind) bool {
+	if c.masked[kind] || c.unasked[kind] != "" {
+		return !c.masked[kind]
+	}
 	switch kind {
 	case inventory.Schemas, inventory.Tables, inventory.Columns, inventory.Versioning, inventory.Policies:
 		return false
 	case inventory.Unknown: // unless the comparison has failed, the account may not see triggers, events or routines
 		return !c.asksForSchema && !c.isPartial
 	case inventory.Keys, inventory.ForeignKeys, inventory.Defaults, inventory.Sequences, inventory.Indexes:
-		return c.unasked == nil || c.unasked[kind] != ""
+		return c.unasked == nil
 	case inventory.KeyRules, inventory.Deferred:
 		return c.isUnasked(inventory.ForeignKeys)
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -14,7 +13,7 @@ import (
 // writeLacks ends the summary or the plan of a copy with what its target lacks. verb has the tense. The parts that the job
 // does not ask for share one note. That the account cannot see some of those parts is said only in JSON.
 func writeLacks(b *strings.Builder, verb string, list []job.Lack) {
-	list = slices.DeleteFunc(slices.Clone(list), func(l job.Lack) bool { return l.Kind == job.LackUnknown && isUnasked(l) })
+	list = slices.DeleteFunc(slices.Clone(list), func(l job.Lack) bool { return l.Kind == job.LackUnknown && l.IsUnasked })
 	if len(list) > 0 {
 		b.WriteByte('\n')
 	}
@@ -26,7 +25,7 @@ func writeLacks(b *strings.Builder, verb string, list []job.Lack) {
 			known = append(known, l.Kind)
 			continue
 		}
-		if isUnasked(l) {
+		if l.IsUnasked {
 			unasked = append(unasked, l)
 			continue
 		}
@@ -49,12 +48,6 @@ func writeLacks(b *strings.Builder, verb string, list []job.Lack) {
 	if known != nil {
 		fmt.Fprintf(b, "lacks      as before: %s (-o json has the names)\n", strings.Join(known, ", "))
 	}
-}
-
-// isUnasked reports whether a lack is harmless, and the job does not ask for these objects.
-func isUnasked(l job.Lack) bool {
-	_, hasFlag := withOf(l)
-	return hasFlag || l.Hint == catalogues.UnaskedHint
 }
 
 // withOf returns the front end and the value with which a hint names --with. It fails if the hint has a further remedy.

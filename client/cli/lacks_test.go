@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -31,28 +30,31 @@ func TestFollowerPrintsOnlyChangesOfItsTarget(t *testing.T) {
 }
 
 func TestUnaskedPartsShareOneNote(t *testing.T) {
-	lack := func(kind, hint string) job.Lack {
-		return job.Lack{Kind: kind, Count: 1, Names: []string{"t.a"}, Hint: hint}
+	lack := func(kind string) job.Lack { return job.Lack{Kind: kind, Count: 1, Names: []string{"t.a"}} }
+	unasked := func(kind string) job.Lack {
+		l := lack(kind)
+		l.IsUnasked = true
+		return l
 	}
 	with := func(f remedy.FrontEnd, kind, value string) job.Lack {
-		l := lack(kind, "")
+		l := unasked(kind)
 		l.Hint, l.Advice = f.Spell(remedy.Hint("%s helps", remedy.With.To(value))).Fields()
 		return l
 	}
 	const flags, note = remedy.CommandLine, "\nnote       the target lacks "
-	hidden, indexes := lack(job.LackUnknown, catalogues.UnaskedHint), with(flags, "indexes", "indexes")
+	hidden, indexes := unasked(job.LackUnknown), with(flags, "indexes", "indexes")
 	for _, c := range []struct {
 		list []job.Lack
 		want string
 	}{
 		{[]job.Lack{hidden}, ""},
-		{[]job.Lack{lack(job.LackUnknown, "")}, "\nwarning    the target may lack more: t.a\n"},
+		{[]job.Lack{lack(job.LackUnknown)}, "\nwarning    the target may lack more: t.a\n"},
 		{[]job.Lack{hidden, indexes}, note + "indexes: t.a (--with indexes adds them to new tables)\n"},
-		{[]job.Lack{lack("views", catalogues.UnaskedHint), with(flags, "checks", "schema"), with(flags, "defaults", "defaults"), indexes},
+		{[]job.Lack{unasked("views"), with(flags, "checks", "schema"), with(flags, "defaults", "defaults"), indexes},
 			note + "defaults, indexes (--with all adds them to new tables); checks (--with schema helps); views (--missing-sql FILE writes their SQL)\n"},
 		{[]job.Lack{with(remedy.JobFile, "defaults", "defaults"), with(remedy.JobFile, "indexes", "indexes")},
 			note + `defaults, indexes ("createWith": ["all"] in the writer adds them to new tables)` + "\n"},
-		{[]job.Lack{lack(job.LackSchemas, ""), indexes},
+		{[]job.Lack{lack(job.LackSchemas), indexes},
 			"\nwarning    the target lacks schemas: t.a" + note + "indexes: t.a (--with indexes adds them to new tables)\n"},
 	} {
 		var b strings.Builder

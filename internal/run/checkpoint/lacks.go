@@ -31,8 +31,7 @@ func (r Root) MarkKnownLacks(ctx context.Context, name string, list []job.Lack) 
 		}
 		old := before.Lacks[at]
 		hasGrown := l.Count > old.Count || slices.ContainsFunc(l.Names, func(name string) bool { return !slices.Contains(old.Names, name) })
-		// Its hint changes when the job begins to ask for what the account cannot see. No summary has shown it until then.
-		hasGrown = hasGrown || l.Kind == job.LackUnknown && l.Hint != old.Hint
+		hasGrown = hasGrown || old.IsUnasked && !l.IsUnasked // the job now asks for them, and no summary has warned yet
 		list[i].IsKnown = !hasGrown || l.Kind == job.LackSchemas
 		isChanged = isChanged || hasGrown || l.Count != old.Count
 	}

@@ -24,6 +24,8 @@ type Lack struct {
 	Advice plugins.Advice `json:"advice,omitzero"`
 	// IsKnown says that the job's last run has reported all these names. For schemas, it has reported any.
 	IsKnown bool `json:"known,omitempty"`
+	// IsUnasked says that the job does not ask for these objects, and that no row is lost or revealed without them.
+	IsUnasked bool `json:"unasked,omitempty"`
 }
 
 // LackUnknown is the Kind of what could not be compared, and LackSchemas names schemas that the job leaves out.

@@ -11,26 +11,47 @@ type Kind string
 
 // The kinds of questions about runs and targets. runKinds has the answers to each, and job.Spec.Accepting turns an answer into the flag of its guard.
 const (
-	MassDelete       Kind = "mass-delete"
+	// MassDelete: the run would empty a table or remove most of its rows, or most rows would be missing in the snapshot of a new day.
+	MassDelete Kind = "mass-delete"
+	// MissingPartition: the partition is missing in the source, so the target would become empty.
 	MissingPartition Kind = "missing-partition"
-	LostPartitions   Kind = "lost-partitions"
-	ForeignRows      Kind = "foreign-rows"
-	OlderLoad        Kind = "older-load"
-	OldDay           Kind = "old-day"
-	OldSnapshot      Kind = "old-snapshot"
-	Gap              Kind = "gap"
-	RenamedColumn    Kind = "renamed-column"
-	MixedSchemas     Kind = "mixed-schemas"
-	UnfinishedRun    Kind = "unfinished-run"
-	StoppedCommit    Kind = "stopped-commit"
-	MassDrop         Kind = "mass-drop"
-	DeletedRows      Kind = "deleted-rows"
-	LossyRebuild     Kind = "lossy-rebuild"
-	RepeatedKeys     Kind = "repeated-keys"
-	AppendedDate     Kind = "appended-date"
-	ChangedJob       Kind = "changed-job"
-	GoneRows         Kind = "gone-rows"
-	RepeatedRun      Kind = "repeated-run"
+	// LostPartitions: --replace would leave half of the partitions without rows.
+	LostPartitions Kind = "lost-partitions"
+	// ForeignRows: the table or the partition has rows that have come from somewhere else, or --replace would overwrite a file that
+	// seems to be a second source.
+	ForeignRows Kind = "foreign-rows"
+	// OlderLoad: the run would overwrite the rows of a newer load.
+	OlderLoad Kind = "older-load"
+	// OldDay: a sync has not changed the snapshot of its day, because the snapshot of a later day exists. This is only a warning.
+	OldDay Kind = "old-day"
+	// OldSnapshot: --replace would put today's rows into an old day, after a later day has read the same source.
+	OldSnapshot Kind = "old-snapshot"
+	// Gap: the log lacks changes of a table, and the sync has --on-gap fail. It would have to compare the table.
+	Gap Kind = "gap"
+	// RenamedColumn: a new column looks like an old column that was renamed.
+	RenamedColumn Kind = "renamed-column"
+	// MixedSchemas: an append would write other columns or types than the folder has.
+	MixedSchemas Kind = "mixed-schemas"
+	// UnfinishedRun: another run has added some of the same rows, and has not finished.
+	UnfinishedRun Kind = "unfinished-run"
+	// StoppedCommit: another run has stopped while it made its files visible, so only some of them are visible.
+	StoppedCommit Kind = "stopped-commit"
+	// MassDrop: --prune would drop most tables of the job.
+	MassDrop Kind = "mass-drop"
+	// DeletedRows: rows that this run has written have disappeared from the target before the run has finished.
+	DeletedRows Kind = "deleted-rows"
+	// LossyRebuild: a change of the table would lose something that only the target has.
+	LossyRebuild Kind = "lossy-rebuild"
+	// RepeatedKeys: an upsert would lose rows, because different rows have the same key.
+	RepeatedKeys Kind = "repeated-keys"
+	// AppendedDate: another run has already appended the rows of the same date.
+	AppendedDate Kind = "appended-date"
+	// ChangedJob: the run id belongs to another job, or the job has changed.
+	ChangedJob Kind = "changed-job"
+	// GoneRows: the run id has succeeded before, but its rows are gone.
+	GoneRows Kind = "gone-rows"
+	// RepeatedRun: the run id would load its rows a second time. An append whose job has changed asks this in place of changed-job.
+	RepeatedRun Kind = "repeated-run"
 )
 
 // Drained is the answer that a target is emptied on purpose.

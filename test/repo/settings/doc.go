@@ -3,4 +3,4 @@
 // of docs/reference. It also writes the topics of weft help from the manual.
 package settings
 
-//go:generate env WEFT_REWRITE=1 go test -count=1 -run TestTablesAreCurrent .
+//go:generate env WEFT_REWRITE=1 go test -count=1 -run TestHelpTopicsAreCurrent .

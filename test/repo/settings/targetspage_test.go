@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"regexp"
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -11,21 +10,13 @@ import (
 
 func TestReferenceOfTargets(t *testing.T) {
 	page := reference.NewPage("targets.md", "Sources and targets", "what the plugins declare")
-	page.Add("## URLs of each system", introOfURLs, startOfURLs, tableOfURLs(), endOfURLs, otherLocations)
+	page.Add("## URLs of each system", introOfURLs, tableOfURLs(), otherLocations)
 	page.Add("## Targets of a sync", introOfSyncs, tableOfSyncs(t), legendOfSyncs)
 	page.Add("## Guarantees", introOfGuarantees, reference.Table("target | modes | new rows appear | old rows | a row that another run has written | level",
 		reference.Read(t, "test/targets/testdata/guarantees.txt")), exceptionsToGuarantees)
 	page.Add("## Ledgers", introOfLedgers, reference.Table("target | place", reference.Read(t, "test/targets/testdata/ledgers.txt")))
 	page.WantCurrent(t)
 }
-
-// These marks stand around the table of URLs. weft help puts the plugins of its own program there.
-const (
-	startOfURLs = "<!-- URLs of the systems -->"
-	endOfURLs   = "<!-- end of URLs -->"
-)
-
-var markedURLs = regexp.MustCompile(`(?s)` + startOfURLs + `.*?` + endOfURLs)
 
 func tableOfURLs() string {
 	var rows []string

@@ -1,10 +1,11 @@
 package settings
 
 import (
-	"os"
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/weft-hadoop/weft/test/repo/reference"
 )
 
 // excerpt names sections of a page by their headings. A section ends at the next heading of any level.
@@ -14,45 +15,26 @@ type excerpt struct {
 }
 
 // helpTopics has the text of each topic of weft help.
-var helpTopics = map[string][]excerpt{
-	"locations": {{"docs/reference/locations.md", []string{"Locations, URLs and passwords", "URLs of each system", "Passwords"}}},
-	"files":     {{"docs/reference/text-files.md", []string{"Flags for files", "Titles, totals and spellings", "Several files"}}},
-	"masks":     {{"docs/how-to/mask-columns.md", []string{"Mask columns", "Choose a mask", "Mask keys and unique columns"}}},
-	"retries": {
-		{"docs/how-to/failed-run.md", []string{"Troubleshooting: my run has failed"}},
-		{"docs/reference/ledger.md", []string{"Retries on any machine: the ledger of a target"}},
-	},
+var helpTopics = map[string]excerpt{
+	"locations": {"docs/guide/05-connections.md", []string{"Name a source or a target", urlsHeading, "Passwords"}},
+	"files":     {"docs/guide/04-files.md", []string{"Flags for reading files", "Load a folder of files"}},
+	"masks":     {"docs/guide/10-filter-and-mask.md", []string{"Mask columns", "Choose a mask"}},
+	"retries":   {"docs/guide/13-failures.md", []string{"Find the cause", "Retry or resume"}},
 }
 
-func TestTablesAreCurrentForHelp(t *testing.T) {
-	for name, excerpts := range helpTopics {
-		var parts []string
-		for _, e := range excerpts {
-			parts = append(parts, e.text(t))
-		}
-		text := strings.Join(parts, "\n")
-		file := root + "/client/cli/topics/" + name + ".txt"
-		old, err := os.ReadFile(file)
-		switch {
-		case err == nil && text == string(old):
-		case os.Getenv("WEFT_REWRITE") == "":
-			t.Errorf("%s differs from the manual: run make generate", file)
-		default:
-			if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
+// urlsHeading is on no page of the guide. weft help fills its section from the plugins of its program.
+const urlsHeading = "URLs of each system"
+
+func TestHelpTopicsAreCurrent(t *testing.T) {
+	for name, e := range helpTopics {
+		reference.WantCurrent(t, "client/cli/topics/"+name+".txt", e.text(t))
 	}
 }
 
 func (e excerpt) text(t *testing.T) (text string) {
-	page, err := os.ReadFile(root + "/" + e.page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	page = markedURLs.ReplaceAll(page, []byte("{systems}")) // weft help asks the plugins of its program
+	page := reference.Read(t, e.page) + "\n# " + urlsHeading + "\n\n{systems}\n"
 	for _, heading := range e.headings {
-		_, section, found := strings.Cut(string(page), "# "+heading+"\n")
+		_, section, found := strings.Cut(page, "# "+heading+"\n")
 		if !found {
 			t.Fatalf("%s has no heading %q", e.page, heading)
 		}
