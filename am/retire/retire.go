@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"time"
 
 	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
 	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
@@ -19,6 +20,9 @@ import (
 
 // runName stands for the id of a run in the readers and writers of this package.
 const runName = "retire"
+
+// possibleSlotTimeout limits the search for the slot of a sync that reads no log. Its source may be gone.
+const possibleSlotTimeout = 10 * time.Second
 
 // Options describe a job.
 type Options struct {
@@ -46,11 +50,36 @@ type Item struct {
 }
 
 // Source finds the replication slot of the job.
-func Source(ctx context.Context, o Options) (_ []Item, err error) {
-	retention, err := retentionOf(o)
-	if retention == nil || err != nil {
+func Source(ctx context.Context, o Options) ([]Item, error) {
+	history, err := loghistory.New(loghistory.Options{Spec: o.Spec, Tables: o.Tables, Run: runName, Registry: o.Registry, Log: o.Log})
+	if err != nil {
 		return nil, err
 	}
+	if history != nil {
+		return slotOf(ctx, o, history.Retention)
+	}
+	byLog := logsync.Options{Spec: o.Spec, Tables: o.Tables, Run: runName, Registry: o.Registry, Log: o.Log}
+	if sync := logsync.New(byLog); sync != nil {
+		return slotOf(ctx, o, sync.Retention)
+	}
+	// Any sync may have a slot: the user may have left --by log out of this command, or removed it from the job.
+	byLog.AsIfByLog = true
+	sync := logsync.New(byLog)
+	if sync == nil || !isSync(o) {
+		return nil, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, possibleSlotTimeout)
+	defer cancel()
+	found, err := slotOf(ctx, o, sync.Retention)
+	if found == nil && err != nil { // such a job must also retire when its source is gone
+		o.Log.Debug("the source is not searched for a slot", "err", err)
+		return nil, nil
+	}
+	return found, err
+}
+
+// slotOf finds the slot that retention names. It also returns the slot if that cannot be removed.
+func slotOf(ctx context.Context, o Options, retention func(context.Context) (cdc.Retention, error)) (_ []Item, err error) {
 	reader, err := o.Spec.TableJobs(o.Tables)[0].NewReader(o.Registry, runName, nil, o.Log)
 	if err != nil {
 		return nil, err
@@ -68,25 +97,23 @@ func Source(ctx context.Context, o Options) (_ []Item, err error) {
 	if err != nil || !slices.ContainsFunc(slots, func(s changelog.Slot) bool { return s.Name == own.Slot }) {
 		return nil, err
 	}
+	slot := Item{Where: "source", What: "slot", Name: own.Slot}
 	if o.Remove {
 		if err := keeper.DropSlot(ctx, own.Slot); err != nil {
-			return nil, fmt.Errorf("drop the replication slot %s: %w", own.Slot, err)
+			slot.Stays = "the server has not dropped it"
+			return []Item{slot}, fmt.Errorf("drop the replication slot %s: %w", own.Slot, err)
 		}
 	}
-	return []Item{{Where: "source", What: "slot", Name: own.Slot}}, nil
+	return []Item{slot}, nil
 }
 
-// retentionOf returns the function that asks for the job's slot; nil if the job reads no log.
-func retentionOf(o Options) (func(context.Context) (cdc.Retention, error), error) {
-	history, err := loghistory.New(loghistory.Options{Spec: o.Spec, Tables: o.Tables, Run: runName, Registry: o.Registry, Log: o.Log})
-	if err != nil {
-		return nil, err
-	}
-	if history != nil {
-		return history.Retention, nil
-	}
-	if sync := logsync.New(logsync.Options{Spec: o.Spec, Tables: o.Tables, Run: runName, Registry: o.Registry, Log: o.Log}); sync != nil {
-		return sync.Retention, nil
-	}
-	return nil, nil
+// isSync reports whether some table of the job is synced. Target reports the errors of its writers.
+func isSync(o Options) bool {
+	return slices.ContainsFunc(o.Spec.TableJobs(o.Tables), func(spec *job.Spec) (isOn bool) {
+		_ = spec.WithWriter(o.Registry, runName, o.Log, func(writer plugins.Writer) error {
+			isOn = plugins.TargetInfoOf(writer).Sync.IsOn
+			return nil
+		})
+		return isOn
+	})
 }

@@ -35,7 +35,7 @@ Give the name of the job, as weft list shows it. If other jobs have that name, i
 were cleaned or a password has changed, give the job file, or SOURCE and TARGET of the sync.`,
 		Example: `  weft retire shop-to-postgresql
   weft retire shop.json --yes
-  weft retire shop dwh --by log`,
+  weft retire shop dwh`,
 		GroupID: groupJob,
 		Args:    args(cobra.RangeArgs(1, 2)),
 		RunE: func(cmd *cobra.Command, list []string) error {

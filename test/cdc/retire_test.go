@@ -27,3 +27,14 @@ func TestRetiredFollowerLeavesOnlyItsRows(t *testing.T) {
 	target.Expect("SELECT count(*) FROM t", "2")
 	f.Says(8, "no run has this name", "retire", "shop")
 }
+
+func TestRetireFindsTheSlotWithoutTheWayOfTheSync(t *testing.T) {
+	source, target := dbrig.NewLoggedPostgres(t).Exec(dbrig.NumberedTable, "INSERT INTO t VALUES (1, 1)"), dbrig.NewPostgres(t)
+	const slots = "SELECT count(*) FROM pg_replication_slots WHERE database = current_database()"
+	user := dbrig.NewUser(t, nil)
+	user.Says(0, "SUCCEEDED", "sync", source.URL(), target.URL(), "--by=log")
+	user.Says(0, "SUCCEEDED", "sync", source.URL(), dbrig.NewPostgres(t).URL(), "--by=log", "--name=other")
+	source.Expect(slots, "2")
+	user.Says(0, "is retired", "retire", source.URL(), target.URL(), "--yes")
+	source.Expect(slots, "1")
+}

@@ -38,6 +38,8 @@ type Options struct {
 	Rounds    *Rounds
 	// Interrupted is closed when the endless stream must end. It may be nil.
 	Interrupted <-chan struct{}
+	// AsIfByLog takes each table that could follow the log, whatever the job says. It serves only to find the job's slot.
+	AsIfByLog bool
 }
 
 // Sync has the tables of a run that follow one log.
@@ -93,6 +95,9 @@ func New(o Options) *Sync {
 	seen := map[cdc.Table]bool{}
 	for _, spec := range o.Spec.TableJobs(o.Tables) {
 		settings, _ := tablesync.SettingsOf(spec, o.Registry) // the table's run reports the error
+		if o.AsIfByLog {
+			settings.By = []string{"log"}
+		}
 		t := table{name: spec.TableName(), spec: spec, settings: settings}
 		if !t.settings.HasLog() || !s.describe(&t) || slices.ContainsFunc(t.shards, func(shard cdc.Table) bool { return seen[shard] }) ||
 			len(s.tables) > 0 && t.shards[0].Server != s.tables[0].shards[0].Server {
