@@ -77,14 +77,16 @@ func Compare(ctx context.Context, o Options, copies []Copy) Report {
 	return Report{Lacks: lacks, Checks: slices.Compact(c.checks), IsPartial: c.isPartial}
 }
 
-// isUnasked reports whether the job does not ask for a kind of objects, and no row is lost or shown to others without them.
+// isUnasked reports whether the job does not ask for a kind of objects, and none of its rows is lost or revealed without them.
 func (c *comparison) isUnasked(kind inventory.Kind) bool {
 	if c.masked[kind] || c.unasked[kind] != "" {
 		return !c.masked[kind]
 	}
 	switch kind {
-	case inventory.Schemas, inventory.Tables, inventory.Columns, inventory.Versioning, inventory.Policies:
+	case inventory.Schemas, inventory.Columns, inventory.Versioning, inventory.Policies:
 		return false
+	case inventory.Tables: // one without a pair is not selected
+		return !slices.ContainsFunc(c.missing, func(m missing) bool { return m.kind == kind && m.pair != nil })
 	case inventory.Unknown: // unless the comparison has failed, the account may not see triggers, events or routines
 		return !c.asksForSchema && !c.isPartial
 	case inventory.Keys, inventory.ForeignKeys, inventory.Defaults, inventory.Sequences, inventory.Indexes:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
@@ -78,7 +79,7 @@ type spelledWith struct {
 
 // unaskedText lists kinds of objects, grouped by the way to get them. It names the objects if there is only one kind.
 func unaskedText(list []job.Lack) string {
-	var parts, translated, others []string
+	var tables, parts, translated, others []string
 	var withParts spelledWith
 	var translation string
 	for _, l := range list {
@@ -87,6 +88,8 @@ func unaskedText(list []job.Lack) string {
 			kind += ": " + escapeLineFeeds(l.Some())
 		}
 		switch with, ok := withOf(l); {
+		case l.Kind == string(inventory.Tables):
+			tables = append(tables, kind)
 		case !ok:
 			others = append(others, kind)
 		case with.value == "schema":
@@ -104,6 +107,7 @@ func unaskedText(list []job.Lack) string {
 			groups = append(groups, strings.Join(kinds, ", ")+" ("+way+")")
 		}
 	}
+	add(tables, "the job leaves them out")
 	add(parts, withParts.frontEnd.Words(remedy.With.To(withParts.value))+" adds them to new tables")
 	add(translated, translation)
 	add(others, "--missing-sql FILE writes their SQL")

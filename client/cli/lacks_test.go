@@ -48,6 +48,7 @@ func TestUnaskedPartsShareOneNote(t *testing.T) {
 		want string
 	}{
 		{[]job.Lack{hidden}, ""},
+		{[]job.Lack{unasked("tables")}, note + "tables: t.a (the job leaves them out)\n"},
 		{[]job.Lack{lack(job.LackUnknown)}, "\nwarning    the target may lack more: t.a\n"},
 		{[]job.Lack{hidden, indexes}, note + "indexes: t.a (--with indexes adds them to new tables)\n"},
 		{[]job.Lack{unasked("views"), with(flags, "checks", "schema"), with(flags, "defaults", "defaults"), indexes},

@@ -71,6 +71,9 @@ func TestFirstCopyWarnsOnlyOfWhatIsAskedForOrLosesRows(t *testing.T) {
 		t.Errorf("want one note and no warning:\n%s", out)
 	}
 	says(whole, "warning    the target may lack more", "--with=schema", "--replace")
+	if out := says(dbrig.NewSQLite(t), "(the job leaves them out)", "--table=c"); strings.Contains(strings.ToLower(out), "warn") {
+		t.Errorf("a table that is left out on purpose is a warning:\n%s", out)
+	}
 	if out := says(dbrig.NewSQLite(t), "columns: c.n", "--drop=c.n"); !strings.Contains(out, "warning    the target lacks columns") {
 		t.Errorf("want a warning of the column:\n%s", out)
 	}
