@@ -107,10 +107,10 @@ func slotOf(ctx context.Context, o Options, retention func(context.Context) (cdc
 	return []Item{slot}, nil
 }
 
-// isSync reports whether some table of the job is synced. Target reports the errors of its writers.
+// isSync reports whether some table of the job is synced.
 func isSync(o Options) bool {
 	return slices.ContainsFunc(o.Spec.TableJobs(o.Tables), func(spec *job.Spec) (isOn bool) {
-		_ = spec.WithWriter(o.Registry, runName, o.Log, func(writer plugins.Writer) error {
+		_ = spec.WithWriter(o.Registry, runName, o.Log, func(writer plugins.Writer) error { // Target reports its error
 			isOn = plugins.TargetInfoOf(writer).Sync.IsOn
 			return nil
 		})
