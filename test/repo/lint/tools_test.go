@@ -99,7 +99,7 @@ func TestSiteBuildsStrictly(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, page := range []string{"docs/reference/sync.html", "plugins/hive/index.html"} {
+	for _, page := range []string{"docs/guide/07-sync.html", "docs/systems/hive.html", "docs/reference/settings.html"} {
 		if !bytes.Contains(index, []byte(page)) {
 			t.Errorf("the search does not know %s", page)
 		}
