@@ -42,19 +42,13 @@ func readSections(t *testing.T, page string) map[string]string {
 // play follows a page, with the commands of its script.
 func (term *terminal) play(t *testing.T, page string) {
 	t.Helper()
-	term.playSteps(t, page, readPage(t, page).steps(t))
-}
-
-// playSteps follows some steps of a page, with the commands of its script.
-func (term *terminal) playSteps(t *testing.T, page string, steps []step) {
-	t.Helper()
 	sections := readSections(t, page)
 	runOnce := func(title string) {
 		term.mustEach(t, sections[title])
 		delete(sections, title)
 	}
 	runOnce("first")
-	for _, s := range steps {
+	for _, s := range readPage(t, page).steps(t) {
 		for title := range sections {
 			if text, isBefore := strings.CutPrefix(title, "before: "); isBefore && strings.Contains(s.command, text) {
 				runOnce(title)
