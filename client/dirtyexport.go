@@ -18,8 +18,8 @@ type DirtyExport struct {
 	// Without and Cut count the rows omitted from a .csv file: those without columns, and those with a
 	// truncated value.
 	Without int64 `json:"rows_without_columns"`
-	// Hidden and Untransformed are among Without. They count lines of files: those that were not kept, because they may have
-	// the clear value of a masked or dropped column, and those that need a transform which a replay cannot repeat.
+	// Hidden and Untransformed count lines of files, and are among Without. Hidden lines were not kept, because they may have
+	// the clear value of a masked or dropped column. Untransformed lines need a transform that a replay cannot repeat.
 	Hidden        int64 `json:"rows_hidden,omitempty"`
 	Untransformed int64 `json:"rows_untransformed,omitempty"`
 	// Cut counts the rows that a .csv file omits because a value was shortened.

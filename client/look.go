@@ -32,7 +32,7 @@ func (c *Client) Look(ctx context.Context, o LookOptions) (*Look, error) {
 
 // Description has the columns of a table. Those of a text file have the types that weft infers.
 type Description struct {
-	// Columns are those of the table or the file.
+	// Columns describes each column of the table or the file.
 	Columns []plugins.Column `json:"columns"`
 	// Key is the primary key. Comments has those of the columns, by their names.
 	Key      []string          `json:"key,omitempty"`
@@ -51,7 +51,7 @@ func (l *Look) Describe(ctx context.Context) (*Description, error) {
 
 // Head has the first rows of a table.
 type Head struct {
-	// Columns are those of the rows, in their order.
+	// Columns describes the values of each row, in their order.
 	Columns []plugins.Column `json:"columns"`
 	// Rows has the values as texts. A nil value is NULL.
 	Rows [][]*string `json:"rows"`

@@ -138,7 +138,7 @@ type TablePlan struct {
 	DDL []string `json:"ddl,omitempty"`
 	// Remarks has those that are not OK, and says why the table cannot be planned.
 	Remarks []Remark `json:"remarks"`
-	// ExitCode is that of its first failure, or 0.
+	// ExitCode is the exit code of the first failure, or 0.
 	ExitCode int `json:"exit_code"`
 
 	// SchemaChanges say how the definition of an existing target would change.

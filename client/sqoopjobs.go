@@ -9,7 +9,7 @@ import (
 
 // SqoopJob is a saved job of weft sqoop.
 type SqoopJob struct {
-	// Name is that of the saved job.
+	// Name is the name under which the job was saved.
 	Name string `json:"name"`
 	// Command has the arguments after "weft sqoop", for a shell. It has no password.
 	Command string `json:"command"`

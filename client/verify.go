@@ -15,7 +15,7 @@ type Verification struct {
 	// State is "verified", "mismatch", or "incomplete" if nothing differs but the run has not succeeded.
 	// With many tables it is that of the worst table.
 	State string `json:"state"`
-	// ExitCode is that of the command.
+	// ExitCode is the code with which the command exits.
 	ExitCode int `json:"exit_code"`
 	// Report has the number of Units and Rows, their Hash, and the Mismatches.
 	*verify.Report

@@ -188,7 +188,7 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *Exported, forPeople bool) func
 	}
 }
 
-// columns returns those of a .csv file.
+// columns returns the columns of a .csv file, either as the source has them or as the writer gets them.
 func (d *dirtyRun) columns(ofSource bool) []plugins.Column {
 	if ofSource {
 		return d.plan.Source

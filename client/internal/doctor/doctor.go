@@ -58,7 +58,7 @@ const (
 
 // Step is one scenario with its outcome.
 type Step struct {
-	// Name is that of the scenario.
+	// Name says what the step tries.
 	Name string `json:"name"`
 	// Outcome is ok, failed, or skipped if the target lacks what the step needs.
 	Outcome Outcome `json:"outcome"`
