@@ -4,8 +4,8 @@ import (
 	"context"
 	"log/slog"
 
-	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
-	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
+	"github.com/weft-hadoop/weft/internal/logsync"
+	"github.com/weft-hadoop/weft/internal/plan/loghistory"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )

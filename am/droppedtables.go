@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/am/sched"
-	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/internal/step"
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"

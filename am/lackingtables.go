@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/weft-hadoop/weft/am/internal/tablerun"
-	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"

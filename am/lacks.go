@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/migrate/catalogues"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )

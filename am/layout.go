@@ -5,9 +5,9 @@ import (
 
 	"github.com/weft-hadoop/weft/am/internal/tablerun"
 	"github.com/weft-hadoop/weft/am/sched"
-	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/plugins"

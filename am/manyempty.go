@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/internal/step"
-	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/plan"
+	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )

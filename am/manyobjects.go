@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/weft-hadoop/weft/am/internal/step"
-	"github.com/weft-hadoop/weft/am/schemacopy"
+	"github.com/weft-hadoop/weft/internal/migrate/schemacopy"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/support/retry"

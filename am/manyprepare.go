@@ -13,9 +13,9 @@ import (
 
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/internal/tablerun"
-	"github.com/weft-hadoop/weft/am/plan"
-	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/plan"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"

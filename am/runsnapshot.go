@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/weaker"

@@ -3,7 +3,7 @@ package am
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/am/internal/targetdb"
+	"github.com/weft-hadoop/weft/internal/migrate/targetdb"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/am/internal/step"
-	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 

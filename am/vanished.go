@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/internal/step"
-	"github.com/weft-hadoop/weft/am/schemacopy"
-	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/migrate/schemacopy"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/retry"

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/client/internal/outline"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

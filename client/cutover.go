@@ -6,13 +6,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/cutover"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/diff"
 	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/client/internal/start"
+	"github.com/weft-hadoop/weft/internal/migrate/cutover"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )

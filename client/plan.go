@@ -4,10 +4,10 @@ import (
 	"context"
 	"encoding/json"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/planning"
 	"github.com/weft-hadoop/weft/client/internal/position"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -3,8 +3,8 @@ package client
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/client/internal/outline"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

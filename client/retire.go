@@ -3,9 +3,9 @@ package client
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/am/retire"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/retirement"
+	"github.com/weft-hadoop/weft/internal/migrate/retire"
 )
 
 // RetireOptions say which job is retired.

@@ -3,8 +3,8 @@ package client
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/client/internal/targets"
+	"github.com/weft-hadoop/weft/internal/migrate/catalogues"
 )
 
 // FindRows names a table, a partition or a folder that the job would write, and that has rows; "" if all are empty or missing.

@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/weft-hadoop/weft/am/cutover"
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
+	"github.com/weft-hadoop/weft/internal/migrate/cutover"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/cutover"
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/migrate/cutover"
 )
 
 // cutoverHeadlines follow the state in the first line of the result.

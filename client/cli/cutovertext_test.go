@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/cutover"
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/migrate/cutover"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/migrate/catalogues"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/cutover"
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/migrate/cutover"
 )
 
 // cutoverTargets are the plugins into which weft can cut over.

@@ -13,11 +13,11 @@ import (
 
 	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/am/dirtytable"
-	"github.com/weft-hadoop/weft/am/increment"
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/plan"
+	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/question"

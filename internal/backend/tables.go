@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"

@@ -154,7 +154,7 @@ func (r *reader) Until(ctx context.Context) (location string, ok bool, err error
 	return r.until.String(), true, err
 }
 
-// Stream, Relate, Shares and Compare answer am/increment. A job has no condition, so all jobs select the same records.
+// Stream, Relate, Shares and Compare answer internal/plan/increment. A job has no condition, so all jobs select the same records.
 func (r *reader) Stream() plugins.Stream {
 	return plugins.Stream{Name: r.config.PositionName, Servers: [][]string{r.Brokers}, Column: "offset", Tables: []string{r.Topic},
 		Start: &r.config.StartLocation, Reread: r.config.Reread}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/am/cutover"
+	"github.com/weft-hadoop/weft/internal/migrate/cutover"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 

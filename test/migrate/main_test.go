@@ -8,9 +8,9 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/weft-hadoop/weft/am/schemacopy"
-	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/migrate/schemacopy"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"

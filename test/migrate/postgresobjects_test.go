@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/am/schemacopy"
+	"github.com/weft-hadoop/weft/internal/migrate/schemacopy"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/weft-hadoop/weft/am/schemacopy"
+	"github.com/weft-hadoop/weft/internal/migrate/schemacopy"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"

@@ -6,9 +6,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/logsync"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"

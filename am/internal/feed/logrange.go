@@ -6,11 +6,11 @@ import (
 	"io/fs"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
-	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/logsync"
+	"github.com/weft-hadoop/weft/internal/plan/loghistory"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
 	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/logsync"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"

@@ -10,8 +10,8 @@ import (
 
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/internal/tablerun"
-	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"

@@ -5,10 +5,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/internal/step"
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/plan"
+	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"

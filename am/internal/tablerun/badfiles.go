@@ -10,10 +10,10 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/am/internal/step"
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/internal/run/job"

@@ -5,10 +5,10 @@ import (
 	"errors"
 
 	"github.com/weft-hadoop/weft/am/commit"
-	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"

@@ -9,8 +9,8 @@ import (
 	"math"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/oldrows"
 	"github.com/weft-hadoop/weft/internal/support/question"

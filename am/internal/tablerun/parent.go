@@ -5,10 +5,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/increment"
-	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/plan/increment"
+	"github.com/weft-hadoop/weft/internal/plan/loghistory"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"

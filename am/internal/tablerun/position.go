@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"io/fs"
 
-	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/fsys/hold"
+	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"

@@ -1,8 +1,8 @@
 package tablerun
 
 import (
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"

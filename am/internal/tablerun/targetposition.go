@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/weft-hadoop/weft/am/commit"
-	"github.com/weft-hadoop/weft/am/increment"
-	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
 	"github.com/weft-hadoop/weft/am/internal/step"
+	"github.com/weft-hadoop/weft/internal/plan/increment"
+	"github.com/weft-hadoop/weft/internal/plan/loghistory"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 )

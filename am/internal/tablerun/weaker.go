@@ -1,7 +1,7 @@
 package tablerun
 
 import (
-	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"

@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/openrun"
 	"github.com/weft-hadoop/weft/client/internal/restart"
@@ -22,6 +21,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/question"

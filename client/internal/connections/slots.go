@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/connect"
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
@@ -14,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/outline"
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/client/internal/openrun"
@@ -18,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/tableread"
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/check/rowdiff"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"

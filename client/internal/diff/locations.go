@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/connect"
 	"github.com/weft-hadoop/weft/client/internal/copyjob"
@@ -24,6 +23,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/sessionzone"
 	"github.com/weft-hadoop/weft/internal/tablesync"

@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/am/catalogues"
-	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/jobedit"
 	"github.com/weft-hadoop/weft/client/internal/jobload"
@@ -18,6 +16,8 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/location"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/outline"
+	"github.com/weft-hadoop/weft/internal/migrate/catalogues"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/plugins"

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/copyjob"
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/client/internal/outline"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
 )

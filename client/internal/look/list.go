@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/outline"
+	"github.com/weft-hadoop/weft/internal/migrate/catalogues"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )

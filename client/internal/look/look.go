@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/connect"
 	"github.com/weft-hadoop/weft/client/internal/copyjob"
@@ -17,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -8,11 +8,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/local"
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/migrate/catalogues"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
 	"github.com/weft-hadoop/weft/plugins"

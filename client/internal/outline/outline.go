@@ -11,7 +11,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
@@ -20,6 +19,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"

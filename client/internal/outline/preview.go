@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/plan"
-	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/internal/plan"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"log/slog"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/kubernetes"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/client/internal/openrun"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )

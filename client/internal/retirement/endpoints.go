@@ -5,7 +5,6 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/weft-hadoop/weft/am/retire"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/clean"
 	"github.com/weft-hadoop/weft/client/internal/jobload"
@@ -13,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/route"
 	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/migrate/retire"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )

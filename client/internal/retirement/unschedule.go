@@ -6,12 +6,12 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/weft-hadoop/weft/am/retire"
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/identity"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/client/internal/team"
+	"github.com/weft-hadoop/weft/internal/migrate/retire"
 )
 
 // unschedule ends the schedules that start the job: in cron, in systemd and on the server of its team.

@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/client/internal/sqoop"
 	"github.com/weft-hadoop/weft/client/internal/tableread"
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -6,11 +6,11 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/internal/check/rowdiff"
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )

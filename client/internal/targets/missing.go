@@ -3,10 +3,10 @@ package targets
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/client/internal/openrun"
 	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/internal/migrate/catalogues"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 

@@ -12,10 +12,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/kubernetes/api"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"

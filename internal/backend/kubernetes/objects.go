@@ -12,12 +12,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/kubernetes/api"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )

@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"github.com/weft-hadoop/weft/am"
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/container"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/container"
 	"github.com/weft-hadoop/weft/internal/backend/rounds"
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"

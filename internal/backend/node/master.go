@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am"
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/web"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/monitor"
 	"github.com/weft-hadoop/weft/internal/backend/rounds"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 )

@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"

@@ -10,12 +10,12 @@ import (
 
 	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/am/launch"
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/resourcemanager"
 	"github.com/weft-hadoop/weft/am/web"
 	"github.com/weft-hadoop/weft/internal/backend/node"
 	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/amrm"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"

@@ -1,5 +1,5 @@
 // Package sqlschema describes the objects of a database beside its tables, such as types, views, routines and triggers.
-// A plugin lists them with the same queries in the source and in the target. Package am/schemacopy compares the two
+// A plugin lists them with the same queries in the source and in the target. Package internal/migrate/schemacopy compares the two
 // lists, and changes the target.
 package sqlschema
 

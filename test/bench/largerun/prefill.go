@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/plugins"
 )

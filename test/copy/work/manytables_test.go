@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/weft-hadoop/weft/am/cutover"
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/migrate/cutover"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )

@@ -14,7 +14,7 @@ import (
 // The engine and the plugins serve all front ends, so their hints take flags and commands from the package remedy.
 func TestHintsSpellNoRemedyByHand(t *testing.T) {
 	// Each of these serves one command, and may name the flags of that command.
-	ofOneCommand := []string{"client", "cmd", "scripts", "test", "am/cutover", "internal/jobfile", "internal/ui"}
+	ofOneCommand := []string{"client", "cmd", "scripts", "test", "internal/migrate/cutover", "internal/jobfile", "internal/ui"}
 	files := slices.DeleteFunc(slices.Clone(parsed(t)), func(f *File) bool {
 		isBelow := func(dir string) bool { return strings.HasPrefix(f.Dir+"/", dir+"/") }
 		return f.Test() || slices.ContainsFunc(ofOneCommand, isBelow) || f.Dir == "internal/support/remedy"

@@ -7,10 +7,10 @@ import (
 	"sync"
 
 	"github.com/weft-hadoop/weft/am"
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/container"
 	"github.com/weft-hadoop/weft/internal/fsys/faulty"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
+	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/enginetest"
 	"github.com/weft-hadoop/weft/internal/run/job"
