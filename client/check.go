@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/client/internal/checks"
-	"github.com/weft-hadoop/weft/internal/backend"
 )
 
 // CheckResult is one line of a check: Severity, Grade (the severity as a word), Code, Subject, Message and Hint.

@@ -1,7 +1,7 @@
 package client
 
 import (
-	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )

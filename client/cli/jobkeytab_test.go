@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/submit"
 )
 
 // The note of a run's keytabs stays as long as the run has its folder on the cluster.

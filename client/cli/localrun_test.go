@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/submit"
 	"github.com/weft-hadoop/weft/yarnrpc/yarntest"
 )
 

@@ -3,9 +3,9 @@ package cli
 import (
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/submit"
 )
 
 func TestRunsThatNobodyKnows(t *testing.T) {

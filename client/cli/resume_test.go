@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/submit"
 )
 
 // broken starts a slow run of 12,000 rows and kills its process in the middle.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )

@@ -19,12 +19,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/submit"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/backend"
 )
 
 // All pages take the state and the count of a run from its backend.Outcome.

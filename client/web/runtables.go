@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 

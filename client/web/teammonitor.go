@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/client/internal/backend/monitor"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
-	"github.com/weft-hadoop/weft/internal/backend/monitor"
 )
 
 // Monitors often ask by address, so these paths work under each host name.

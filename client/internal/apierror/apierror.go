@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/client/internal/builtjob"
-	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"

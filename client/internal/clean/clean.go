@@ -9,8 +9,8 @@ import (
 	"path"
 	"time"
 
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/client/internal/operation"
-	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/client/internal/operation"
-	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"

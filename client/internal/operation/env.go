@@ -13,9 +13,9 @@ import (
 	"sync"
 
 	"github.com/weft-hadoop/weft/client/internal/apierror"
-	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/backend/kubernetes"
-	"github.com/weft-hadoop/weft/internal/backend/local"
+	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/backend/kubernetes"
+	"github.com/weft-hadoop/weft/client/internal/backend/local"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"

@@ -4,8 +4,8 @@ import (
 	"context"
 	"io"
 
-	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/backend/local"
+	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/backend/local"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/backend"
 )
 
 // sudo -E keeps HOME, so a task of a scheduler may run with the home folder of another user. weft then takes the home of the

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client/internal/apierror"
-	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/backend/local"
+	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/backend/local"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/migrate/catalogues"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"

@@ -1,9 +1,9 @@
 package operation
 
 import (
-	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/backend/kubernetes"
-	"github.com/weft-hadoop/weft/internal/backend/yarn"
+	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/backend/kubernetes"
+	"github.com/weft-hadoop/weft/client/internal/backend/yarn"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 )

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/backend/local"
 	"github.com/weft-hadoop/weft/client/internal/operation"
-	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/backend/local"
 	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"

@@ -6,9 +6,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/client/internal/backend/local"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/route"
-	"github.com/weft-hadoop/weft/internal/backend/local"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/transform"

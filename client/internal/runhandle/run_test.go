@@ -4,8 +4,8 @@ import (
 	"context"
 	"testing"
 
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/client/internal/operation"
-	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 

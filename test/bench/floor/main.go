@@ -12,8 +12,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/submit"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/amrm"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"

@@ -14,7 +14,7 @@ import (
 )
 
 // engineFolders have the code that must work with any plugin.
-var engineFolders = []string{"am", "container", "internal/backend", "internal/ledger", "internal/run", "internal/tablesync", "internal/check", "internal/cdc"}
+var engineFolders = []string{"am", "container", "client/internal/backend", "internal/ledger", "internal/run", "internal/tablesync", "internal/check", "internal/cdc"}
 
 func isIn(f *File, folders ...string) bool {
 	isBelow := func(folder string) bool { return strings.HasPrefix(f.Dir+"/", folder+"/") }
@@ -56,7 +56,7 @@ func guessesOfDelivery(file ast.Node) (found []ast.Node) {
 }
 
 // doctorOfSite checks the servers of a site, and names them in its report.
-const doctorOfSite = "internal/backend/doctor.go"
+const doctorOfSite = "client/internal/backend/doctor.go"
 
 // A plugin in another module is in no list of names.
 func TestEngineKnowsNoPluginByName(t *testing.T) {

@@ -37,7 +37,7 @@ var layers = [][]string{
 	{"client/cli"},
 	{"client/web"},
 	{"client"},
-	{"internal/backend"},
+	{"client/internal/backend"},
 	{"plugins/all"},
 	{"am", "container"},
 	{"plugins/internal/lake"},

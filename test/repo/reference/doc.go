@@ -7,8 +7,8 @@
 //	targets.md      test/repo/settings
 //	codes.md        internal/run/errcode
 //	differences.md  internal/jobfile
-//	metrics.md      internal/backend/monitor
+//	metrics.md      client/internal/backend/monitor
 //	output-keys.md  this package
 package reference
 
-//go:generate env WEFT_REWRITE=1 go test -count=1 -run TestReference . ../settings ../../../client/cli ../../../internal/run/errcode ../../../internal/jobfile ../../../internal/backend/monitor
+//go:generate env WEFT_REWRITE=1 go test -count=1 -run TestReference . ../settings ../../../client/cli ../../../internal/run/errcode ../../../internal/jobfile ../../../client/internal/backend/monitor
