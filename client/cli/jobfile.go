@@ -17,7 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
-	"github.com/weft-hadoop/weft/internal/ui/schedule"
+	"github.com/weft-hadoop/weft/internal/schedule"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
-	"github.com/weft-hadoop/weft/internal/ui/schedule"
+	"github.com/weft-hadoop/weft/internal/schedule"
 )
 
 // serverSchedules returns the schedules of the team to whose job folder dir belongs. Outside of one, it returns those of the

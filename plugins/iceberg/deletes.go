@@ -6,8 +6,8 @@ import (
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
 
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // The fields of a file with position deletes.

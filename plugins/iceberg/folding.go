@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
+	"github.com/weft-hadoop/weft/internal/lake"
 )
 
 // A sync that changes rows also writes some old files again, without their deleted rows. So a table needs no other

@@ -3,8 +3,8 @@ package iceberg
 import (
 	"context"
 
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/ledger"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 var _ ledger.Keeper = (*writer)(nil)

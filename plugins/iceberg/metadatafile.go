@@ -13,7 +13,7 @@ import (
 	"uuid"
 
 	"github.com/tidwall/gjson"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
+	"github.com/weft-hadoop/weft/internal/lake"
 )
 
 // The Hive and Hadoop catalogues only point to a metadata file. Their client must write it.

@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // metrics describe the values of one field. Queries skip files by them, so a wrong bound loses rows.

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // adoptOldSettings gives the settings the meaning that they have in Addax or ChunJun. It may be repeated.

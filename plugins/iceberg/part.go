@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // With KEY=VALUE in the setting partition, a run loads only the rows that have this value. The table must be partitioned by

@@ -6,10 +6,10 @@ import (
 	"path"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // A run has one folder among the data of the table. Beside its files that has the manifest of each unit, and the fence.

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // limit says which values of one field are wanted. A file is skipped if its bounds or its partition show that it has none.

@@ -4,9 +4,9 @@ import (
 	"context"
 	"sync"
 
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // The history of a table shows whether only compactions have followed a sync. But maintenance also expires that history.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // A sync that rebuilds its table replaces all files. It reads the old rows in the new types, so that it can match them

@@ -9,8 +9,8 @@ import (
 	"io/fs"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // recordProperty has a storedRecord. It is committed with the rows.

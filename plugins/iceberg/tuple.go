@@ -5,8 +5,8 @@ import (
 	"math/big"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // Bounds, partition values and the rows of a sync hold values in the binary form of lake.AppendValue.

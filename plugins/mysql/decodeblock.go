@@ -4,8 +4,8 @@ import (
 	"encoding/binary"
 	"math"
 
+	"github.com/weft-hadoop/weft/internal/format/rowblock"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/support/rowblock"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -3,8 +3,8 @@ package postgresql
 import (
 	"encoding/binary"
 
+	"github.com/weft-hadoop/weft/internal/format/rowblock"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/support/rowblock"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/support/rowblock"
+	"github.com/weft-hadoop/weft/internal/format/rowblock"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/ui/schedule"
+	"github.com/weft-hadoop/weft/internal/schedule"
 )
 
 // parentsFirst links each job to those that have it as a child. It returns all jobs, each after its parents, and blocks those

@@ -9,8 +9,8 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/jobfile/javaoptions"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/schedule"
 	"github.com/weft-hadoop/weft/internal/support/secrettext"
-	"github.com/weft-hadoop/weft/internal/ui/schedule"
 )
 
 // translation is one job on its way from DataX-Web into a job file.

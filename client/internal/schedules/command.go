@@ -19,9 +19,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/schedule"
 	"github.com/weft-hadoop/weft/internal/support/clientlogin"
 	"github.com/weft-hadoop/weft/internal/support/secrettext"
-	"github.com/weft-hadoop/weft/internal/ui/schedule"
 )
 
 // scheduledVariables are copied into a schedule. They name places, and no secrets.

@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/ui/schedule"
+	"github.com/weft-hadoop/weft/internal/schedule"
 )
 
 // A job that appends the rows of a date must run once for each date. Its run id keeps a retry from doubling them. The ledger

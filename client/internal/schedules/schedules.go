@@ -18,8 +18,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/local"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/schedule"
 	"github.com/weft-hadoop/weft/internal/support/secrettext"
-	"github.com/weft-hadoop/weft/internal/ui/schedule"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

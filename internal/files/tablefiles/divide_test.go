@@ -15,9 +15,9 @@ import (
 	thriftformat "github.com/parquet-go/parquet-go/format"
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/orc"
 	"github.com/weft-hadoop/weft/internal/format/parquetfile"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/orc"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 )
 

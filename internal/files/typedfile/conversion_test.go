@@ -14,11 +14,11 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/avrofile"
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/orc"
 	"github.com/weft-hadoop/weft/internal/format/orcfile"
 	"github.com/weft-hadoop/weft/internal/format/parquetfile"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/orc"
 )
 
 // orcFile returns a file whose columns have the values.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/orc"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/orc"
 )
 
 // writtenCodecs has Avro's name for each value of the setting compress. Every reader has deflate.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
-	"github.com/weft-hadoop/weft/plugins/orc"
+	"github.com/weft-hadoop/weft/internal/format/orc"
 )
 
 // Format is ORC, for the list of package typedfile.

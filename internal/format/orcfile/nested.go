@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/orc"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/orc"
 )
 
 // parse fills v with the values [from, to) of a nested column, which are JSON.

@@ -16,7 +16,7 @@ import (
 	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
-	"github.com/weft-hadoop/weft/internal/support/rowblock"
+	"github.com/weft-hadoop/weft/internal/format/rowblock"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -6,8 +6,8 @@ import (
 	"math/big"
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/orc"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/orc"
 )
 
 // Parquet stores a decimal as an integer without its point, as ORC does. Package orc converts such

@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/support/rowblock"
+	"github.com/weft-hadoop/weft/internal/format/rowblock"
 )
 
 // dictionary has the different values of a column chunk, in PLAIN encoding. A chunk has one as

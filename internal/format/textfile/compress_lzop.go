@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
-	"github.com/weft-hadoop/weft/internal/support/lzo"
+	"github.com/weft-hadoop/weft/internal/format/lzo"
 )
 
 // The program lzop and Hadoop's LzopCodec have this format. Its numbers are big-endian.

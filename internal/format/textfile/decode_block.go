@@ -3,7 +3,7 @@ package textfile
 import (
 	"bytes"
 
-	"github.com/weft-hadoop/weft/internal/support/rowblock"
+	"github.com/weft-hadoop/weft/internal/format/rowblock"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/support/rowblock"
+	"github.com/weft-hadoop/weft/internal/format/rowblock"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

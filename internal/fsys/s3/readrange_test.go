@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/support/byterange"
+	"github.com/weft-hadoop/weft/internal/format/byterange"
 )
 
 const rangeBytes, readsOfRange = 400_000, 4

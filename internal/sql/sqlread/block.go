@@ -1,7 +1,7 @@
 package sqlread
 
 import (
-	"github.com/weft-hadoop/weft/internal/support/rowblock"
+	"github.com/weft-hadoop/weft/internal/format/rowblock"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
-	"github.com/weft-hadoop/weft/internal/ui/schedule"
+	"github.com/weft-hadoop/weft/internal/schedule"
 )
 
 // functions are those that templates can call.

@@ -40,7 +40,7 @@ var layers = [][]string{
 	{"client/internal/backend"},
 	{"plugins/all"},
 	{"am", "container"},
-	{"plugins/internal/lake"},
+	{"internal/lake"},
 	{"internal/tablesync", "internal/check", "internal/ui", "internal/ledger/jobledger"},
 	{"internal/jobfile", "internal/abilities"},
 	{"internal/run", "internal/sql", "internal/files", "internal/hadoop"},
@@ -56,8 +56,8 @@ var layers = [][]string{
 	{"internal/format", "internal/fsys"},
 	{"internal/support"},
 	{"plugins/cdc"},
-	{"plugins", "plugins/orc", "yarnrpc", "conf"},
-	{"internal/support/lzo", "internal/support/javazone", "internal/support/byterange"},
+	{"plugins", "internal/format/orc", "yarnrpc", "conf"},
+	{"internal/format/lzo", "internal/support/javazone", "internal/format/byterange"},
 }
 
 // groupOf returns the group of a folder and the number of its layer. The longest name that matches wins.

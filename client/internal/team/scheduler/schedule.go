@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/schedule"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pinyin"
-	"github.com/weft-hadoop/weft/internal/ui/schedule"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -6,9 +6,9 @@ import (
 
 	"github.com/twmb/avro/ocf"
 
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // entry is a record of a manifest. It adds or deletes one data file.

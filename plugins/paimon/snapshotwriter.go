@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/support/pick"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // snapshotChange is what one snapshot does.

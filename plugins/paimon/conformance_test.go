@@ -9,7 +9,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/paimon"
+	"github.com/weft-hadoop/weft/plugins/paimon"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 	"github.com/weft-hadoop/weft/plugins/plugintest/synctest"
 )

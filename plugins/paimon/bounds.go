@@ -5,9 +5,9 @@ import (
 	"cmp"
 	"math"
 
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // bounds collects the stats of a tuple. Queries skip files by them, so a wrong bound loses rows.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/support/byterange"
+	"github.com/weft-hadoop/weft/internal/format/byterange"
 )
 
 // ReaderOptions are settings for reading.

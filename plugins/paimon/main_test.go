@@ -14,7 +14,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
-	"github.com/weft-hadoop/weft/plugins/internal/paimon"
+	"github.com/weft-hadoop/weft/plugins/paimon"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
 )

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
-	"github.com/weft-hadoop/weft/plugins/internal/paimon"
+	"github.com/weft-hadoop/weft/plugins/paimon"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 

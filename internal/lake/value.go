@@ -8,8 +8,8 @@ import (
 	"uuid"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/orc"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/orc"
 )
 
 // Single values have the binary form of appendix D in the specification of Iceberg.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
 )
 
 // TargetInfo implements plugins.TargetDescriber.

@@ -9,11 +9,11 @@ import (
 	"github.com/twmb/murmur3"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/orc"
+	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/internal/lake"
-	"github.com/weft-hadoop/weft/plugins/orc"
 )
 
 // tuple selects columns of primitive types, such as those of a key.

@@ -11,7 +11,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/pierrec/lz4/v4"
 
-	"github.com/weft-hadoop/weft/internal/support/lzo"
+	"github.com/weft-hadoop/weft/internal/format/lzo"
 )
 
 // decompressor decompresses chunks. All streams of a reader share it.
