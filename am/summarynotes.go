@@ -8,8 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
-	"github.com/weft-hadoop/weft/internal/support/slowway"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -31,7 +30,7 @@ type summaryNotes struct {
 func (s *summaryNotes) listenTo(log *slog.Logger, mask func(string) string) *slog.Logger {
 	reports := job.WarningHandler{Level: slog.LevelInfo, Found: func(_ slog.Level, event job.Warning) {
 		switch event.Subject {
-		case slowway.Subject:
+		case weaker.SlowerSubject:
 			s.add(job.SlowWay{Table: event.Table, Message: mask(event.Message)})
 		case weaker.Subject:
 			s.mu.Lock()
@@ -41,7 +40,7 @@ func (s *summaryNotes) listenTo(log *slog.Logger, mask func(string) string) *slo
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			s.assumedZone = cmp.Or(s.assumedZone, mask(event.Message))
-		case sessionzone.Key:
+		case jobsetting.SessionZoneKey:
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			s.zone = cmp.Or(s.zone, mask(event.Message))

@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/support/textwidth"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 )
 
 func widestLine(text string) (columns int) {
 	for line := range strings.SplitSeq(text, "\n") {
-		columns = max(columns, textwidth.Of(line))
+		columns = max(columns, spelling.Width(line))
 	}
 	return columns
 }
@@ -21,7 +21,7 @@ func cutToWidth(text string, most int) string {
 		if columns < most {
 			end = i
 		}
-		columns += textwidth.OfRune(r)
+		columns += spelling.RuneWidth(r)
 		if columns > most {
 			return text[:end] + "…"
 		}
@@ -35,7 +35,7 @@ func alignedText(rows [][]string) string {
 	widths := make([]int, len(rows[0]))
 	for _, row := range rows {
 		for i, cell := range row {
-			widths[i] = max(widths[i], textwidth.Of(cell))
+			widths[i] = max(widths[i], spelling.Width(cell))
 		}
 	}
 	var b strings.Builder
@@ -47,7 +47,7 @@ func alignedText(rows [][]string) string {
 				b.WriteString(cell)
 				padding = 0
 			}
-			padding += widths[i] - textwidth.Of(cell) + 2
+			padding += widths[i] - spelling.Width(cell) + 2
 		}
 		b.WriteByte('\n')
 	}

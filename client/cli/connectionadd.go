@@ -15,7 +15,7 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
-	"github.com/weft-hadoop/weft/internal/support/override"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/secrettext"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -77,7 +77,7 @@ func (f *connectionFlags) edit(name, url string, stdin io.Reader) (client.Connec
 		if !ok || key == "" || text == "" { // the text may be a password
 			return edit, fmt.Errorf("--parameter number %d: want KEY=VALUE", i+1)
 		}
-		if old, isRepeated := given[key]; isRepeated && old != text && !override.IsHarmless(key) {
+		if old, isRepeated := given[key]; isRepeated && old != text && !jobsetting.MayRepeat(key) {
 			return edit, fmt.Errorf("--parameter %s is given twice with different values", key)
 		}
 		given[key] = text

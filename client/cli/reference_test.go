@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/weft-hadoop/weft/internal/support/override"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/test/repo/reference"
 )
 
@@ -56,7 +56,7 @@ func tableOfCommands(commands []*cobra.Command) string {
 
 func repeatedFlagsText() string {
 	var flags []string
-	for _, flag := range override.HarmlessFlags() {
+	for _, flag := range jobsetting.RepeatableFlags() {
 		if command, name, isOfOne := strings.Cut(flag, " "); isOfOne {
 			flags = append(flags, command+" --"+name)
 		} else {

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/weft-hadoop/weft/internal/support/override"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 )
 
 // A flag that is given twice must not lose its first value unnoticed. A list collects its values. Any other flag refuses
@@ -15,7 +15,7 @@ import (
 
 // refuseRepeatedFlags applies this rule to a command and to those below it.
 func refuseRepeatedFlags(cmd *cobra.Command) {
-	harmless := override.HarmlessFlags()
+	harmless := jobsetting.RepeatableFlags()
 	guard := func(flag *pflag.Flag) {
 		_, isList := flag.Value.(pflag.SliceValue)
 		isSwitch := flag.Value.Type() == "bool"

@@ -10,11 +10,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/weft-hadoop/weft/internal/support/override"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 )
 
 func TestNoFlagLosesItsFirstValue(t *testing.T) {
-	unused := override.HarmlessFlags()
+	unused := jobsetting.RepeatableFlags()
 	var walk func(cmd *cobra.Command)
 	walk = func(cmd *cobra.Command) {
 		flags := cmd.LocalFlags()
@@ -34,7 +34,7 @@ func TestNoFlagLosesItsFirstValue(t *testing.T) {
 			hasFirst := strings.Contains(flag.Value.String(), first)
 			isOwn := func(name string) bool { return name == flag.Name || name == cmd.Name()+" "+flag.Name }
 			unused = slices.DeleteFunc(unused, isOwn)
-			if isOverridden := !isRefused && !hasFirst; isOverridden != slices.ContainsFunc(override.HarmlessFlags(), isOwn) {
+			if isOverridden := !isRefused && !hasFirst; isOverridden != slices.ContainsFunc(jobsetting.RepeatableFlags(), isOwn) {
 				t.Errorf("%s --%s given twice has the value %s, and the error %v", cmd.CommandPath(), flag.Name, flag.Value, err)
 			}
 		})

@@ -4,18 +4,18 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/cells"
-	"github.com/weft-hadoop/weft/internal/support/digits"
+	"github.com/weft-hadoop/weft/internal/support/numeric"
+	"github.com/weft-hadoop/weft/internal/support/spreadsheet"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // checkDigits ends the run before the writer refuses a number whose column the next plan can widen.
 func (p *pump) checkDigits(b *plugins.Batch) error {
 	for i, to := range p.o.Task.Target {
-		if to.Sizing == nil || cells.IsWatched(to) || digits.AllFit(&b.Columns[i], to) {
+		if to.Sizing == nil || spreadsheet.IsWatched(to) || numeric.AllFit(&b.Columns[i], to) {
 			continue
 		}
-		misfit := &job.Misfit{Column: p.o.Task.Columns[i].Name, Digits: digits.In(&b.Columns[i])}
+		misfit := &job.Misfit{Column: p.o.Task.Columns[i].Name, Digits: numeric.DigitsIn(&b.Columns[i])}
 		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Err: misfit, Hint: "start the job again"}
 	}
 	return nil
@@ -25,9 +25,9 @@ func (p *pump) checkDigits(b *plugins.Batch) error {
 func (p *pump) checkCells(b *plugins.Batch, refused []plugins.RowError) error {
 	var misfit job.Misfit
 	for i, to := range p.o.Task.Target {
-		for row := 0; cells.IsWatched(to) && row < b.Rows; row++ {
+		for row := 0; spreadsheet.IsWatched(to) && row < b.Rows; row++ {
 			isRow := func(r plugins.RowError) bool { return r.Index == row }
-			if v := &b.Columns[i]; !v.IsNull(row) && !cells.Holds(v, row) && !slices.ContainsFunc(refused, isRow) {
+			if v := &b.Columns[i]; !v.IsNull(row) && !spreadsheet.Holds(v, row) && !slices.ContainsFunc(refused, isRow) {
 				misfit.Cells = append(misfit.Cells, p.o.Task.Columns[i].Name)
 				break
 			}

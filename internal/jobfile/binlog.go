@@ -18,9 +18,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -28,13 +28,13 @@ import (
 
 // binlogShape has the keys of a binlogreader that weft's reader of MySQL lacks, or reads in another way.
 type binlogShape struct {
-	Host       string              `json:"host"`
-	Port       int                 `json:"port"`
-	Table      jsonsetting.Strings `json:"table"`
-	Filter     string              `json:"filter"`
-	Cat        string              `json:"cat"`
-	PavingData bool                `json:"pavingData"`
-	Split      bool                `json:"split"`
+	Host       string             `json:"host"`
+	Port       int                `json:"port"`
+	Table      jobsetting.Strings `json:"table"`
+	Filter     string             `json:"filter"`
+	Cat        string             `json:"cat"`
+	PavingData bool               `json:"pavingData"`
+	Split      bool               `json:"split"`
 	Start      struct {
 		JournalName string `json:"journalName" weft:"alias=journal-name"`
 		Position    int64  `json:"position"`
@@ -163,7 +163,7 @@ func binlogRule(entry string, isFilter bool) (rule job.Rule, err error) {
 	pattern := func(text string) []string {
 		if regexp.QuoteMeta(text) != text {
 			text = "(?i:" + text + "){1}"
-			_, invalid := namepattern.Compile(text)
+			_, invalid := naming.CompileRegexp(text)
 			err = cmp.Or(err, invalid)
 		}
 		return []string{text}

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -30,7 +30,7 @@ func (l *loader) dirty(n *jsontree.Node, shape *dirtyShape) {
 	d := &l.spec.Setting.Dirty
 	d.DirtyTable, d.Path = shape.DirtyTable, shape.Path
 	if len(shape.HadoopConfig) > 0 {
-		d.HadoopConfig = hadoopconfig.Flatten(shape.HadoopConfig)
+		d.HadoopConfig = jobsetting.FlattenHadoopConfig(shape.HadoopConfig)
 	}
 	for _, key := range slices.Sorted(maps.Keys(d.HadoopConfig)) {
 		if storePath().MatchString(d.Path) && storeSecretKey().MatchString(key) {

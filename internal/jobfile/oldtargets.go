@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -61,7 +61,7 @@ func (l *loader) tablesOf(entry string) (names []string) {
 		return []string{entry}
 	}
 	for part := range strings.SplitSeq(entry, ",") {
-		expanded, err := namepattern.Expand(strings.TrimSpace(part))
+		expanded, err := naming.ExpandRanges(strings.TrimSpace(part))
 		if err != nil || len(names) > maxRules {
 			return append(names, part) // the plugin reports it
 		}
@@ -167,7 +167,7 @@ func (l *loader) whyNoPairs(sources, targets []slot) string {
 		if seen[same] {
 			return fmt.Sprintf("the writer names table %s twice", target.text)
 		}
-		if seen[same] = true; sources[i].key == "table" && namepattern.IsRegexp(sources[i].text) {
+		if seen[same] = true; sources[i].key == "table" && naming.IsRegexp(sources[i].text) {
 			return fmt.Sprintf("the reader's table %s is a pattern, whose tables have no places", sources[i].text)
 		}
 	}

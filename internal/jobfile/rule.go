@@ -10,21 +10,21 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // ruleShape is a rule in a job file.
 type ruleShape struct {
-	Match     jsonsetting.Strings `json:"match" level:"required" type:"string or list of strings" doc:"Names of tables, ranges such as orders_[0-31], regular expressions such as tmp_.*, or \"*\" for all tables."`
-	Schema    jsonsetting.Strings `json:"schema" type:"string or list of strings" doc:"The schemas or databases of these tables, as names, ranges, regular expressions, or \"*\" for all. Default: that of the connection."`
-	Skip      bool                `json:"skip" doc:"Leaves the tables out."`
-	Optional  bool                `json:"optional" doc:"Allows the rule to match nothing."`
-	As        string              `json:"as" weft:"filled" doc:"Merges the tables into one, and is what {table} stands for."`
-	Reader    map[string]any      `json:"reader" doc:"Settings that replace those of the job's reader. null removes one."`
-	Writer    map[string]any      `json:"writer" doc:"Settings that replace those of the job's writer. null removes one."`
-	Transform map[string]any      `json:"transform" doc:"A transform that follows that of the job."`
+	Match     jobsetting.Strings `json:"match" level:"required" type:"string or list of strings" doc:"Names of tables, ranges such as orders_[0-31], regular expressions such as tmp_.*, or \"*\" for all tables."`
+	Schema    jobsetting.Strings `json:"schema" type:"string or list of strings" doc:"The schemas or databases of these tables, as names, ranges, regular expressions, or \"*\" for all. Default: that of the connection."`
+	Skip      bool               `json:"skip" doc:"Leaves the tables out."`
+	Optional  bool               `json:"optional" doc:"Allows the rule to match nothing."`
+	As        string             `json:"as" weft:"filled" doc:"Merges the tables into one, and is what {table} stands for."`
+	Reader    map[string]any     `json:"reader" doc:"Settings that replace those of the job's reader. null removes one."`
+	Writer    map[string]any     `json:"writer" doc:"Settings that replace those of the job's writer. null removes one."`
+	Transform map[string]any     `json:"transform" doc:"A transform that follows that of the job."`
 }
 
 // maxRules limits the rules of a job.
@@ -104,19 +104,19 @@ func (l *loader) rule(n *jsontree.Node, path string) job.Rule {
 		l.fail(diag.Whole(n.Get("skip")), diag.CodeValue, path+".skip", "a rule that skips tables cannot have settings for them", "")
 	}
 	for _, entry := range r.Match {
-		_, err := namepattern.Expand(entry)
-		if namepattern.IsRegexp(entry) {
-			_, err = namepattern.Compile(entry)
+		_, err := naming.ExpandRanges(entry)
+		if naming.IsRegexp(entry) {
+			_, err = naming.CompileRegexp(entry)
 		}
 		if err != nil {
 			l.fail(diag.Whole(n.Get("match")), diag.CodeValue, path+".match", fmt.Sprintf("%q is no pattern of tables: %v", entry, err), "")
 		}
 	}
 	for _, entry := range shape.Schema {
-		names, err := namepattern.Expand(entry)
-		if namepattern.IsRegexp(entry) {
+		names, err := naming.ExpandRanges(entry)
+		if naming.IsRegexp(entry) {
 			names = []string{entry}
-			_, err = namepattern.Compile(entry)
+			_, err = naming.CompileRegexp(entry)
 		}
 		if err != nil {
 			l.fail(diag.Whole(n.Get("schema")), diag.CodeValue, path+".schema", fmt.Sprintf("%q is no name, range or pattern of schemas", entry), `write a list of names, "shop_[0-7]", "shop_.*" or "*"`)

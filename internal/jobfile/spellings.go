@@ -6,7 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
-	"github.com/weft-hadoop/weft/internal/support/override"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,7 +20,7 @@ func (l *loader) refuseTwoSpellings(p plugins.Plugin, which string, settings *js
 	for i := range settings.Members {
 		m := &settings.Members[i]
 		field, isKnown := fields.Find(m.Key)
-		if !isKnown || field.Ignored || m.Value.Kind == jsontree.Null || override.IsHarmless(field.Name) {
+		if !isKnown || field.Ignored || m.Value.Kind == jsontree.Null || jobsetting.MayRepeat(field.Name) {
 			continue
 		}
 		if old := given[field.Name]; old != nil && old.Key != m.Key && !bytes.Equal(old.Value.JSON(), m.Value.JSON()) {

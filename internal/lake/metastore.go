@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -37,7 +37,7 @@ const lockWait = 6 * time.Minute
 // Open sets the Client.
 func (m *Metastore) Open() (err error) {
 	if m.Client == nil {
-		if m.Client, err = m.Connect(m.Address, hadoopconfig.Flatten(m.Config)); err != nil {
+		if m.Client, err = m.Connect(m.Address, jobsetting.FlattenHadoopConfig(m.Config)); err != nil {
 			return filesource.Fatal(plugins.ReasonConfig, "find the metastore", `a job can name it: "uri": "thrift://host:9083"`, err)
 		}
 	}

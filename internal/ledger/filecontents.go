@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/support/filecontent"
+	"github.com/weft-hadoop/weft/internal/support/checksum"
 )
 
 // The list of LoadedFiles also knows the content of each file. All changes here take effect with LoadedFiles.Save.
@@ -18,7 +18,7 @@ const (
 // FileRecord is what the list knows about the content at a path. weft 0.8.0 has stored none.
 type FileRecord struct {
 	File
-	filecontent.Content
+	checksum.Content
 	// Origin is the path under which the rows were loaded, if the file has been renamed since.
 	Origin string `json:"origin,omitempty"`
 	// Column is the column of the target that has got that path in each row.
@@ -77,7 +77,7 @@ func (l LoadedFiles) changeAlike(ctx context.Context, r FileRecord, first ...str
 }
 
 // FindAlike returns the loaded files that begin as a content does, the newest first.
-func (l LoadedFiles) FindAlike(ctx context.Context, c filecontent.Content) (found []FileRecord, _ error) {
+func (l LoadedFiles) FindAlike(ctx context.Context, c checksum.Content) (found []FileRecord, _ error) {
 	var paths []string
 	if err := l.alike.get(ctx, c.Head, &paths); err != nil {
 		return nil, err

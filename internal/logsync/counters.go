@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/snakecase"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -137,7 +137,7 @@ func (s *Sync) sourceCounters(ctx context.Context, tables []table) (_ [][]sqlcon
 func renamed(spec *job.Spec, column string) string {
 	for _, step := range spec.Transforms {
 		if step.SnakeCase {
-			column = snakecase.Of(column)
+			column = spelling.SnakeCase(column)
 		}
 		for _, rename := range step.Rename {
 			if strings.EqualFold(rename.From, column) {

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/support/sweep"
+	"github.com/weft-hadoop/weft/internal/support/parallel"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 )
 
@@ -103,7 +103,7 @@ func (r *Rounds) positions(ctx context.Context, s *Sync) ([]tablesync.Position, 
 		}
 	}
 	if len(unknown) == len(s.tables) { // a later round reads too few for a listing of the schema
-		ctx = sweep.Over(ctx, len(unknown))
+		ctx = parallel.Sweep(ctx, len(unknown))
 	}
 	return stored, s.readPositions(ctx, unknown, stored)
 }

@@ -6,8 +6,8 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/cells"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/spreadsheet"
 	"github.com/weft-hadoop/weft/internal/transform/expr"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -24,7 +24,7 @@ func (s *numberSizer) sizeCells(writer *abilities.Writer, target []plugins.Colum
 		}
 		target[i] = plugins.Column{Name: c.Name, Kind: plugins.KindString, Nullable: true, SourceType: "text"}
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema,
-			Text: fmt.Sprintf("column %q: all its cells are text, because it has %s", c.Name, cells.Misfits(c.Kind))}.
+			Text: fmt.Sprintf("column %q: all its cells are text, because it has %s", c.Name, spreadsheet.Misfits(c.Kind))}.
 			WithAdvice(hintForCells(name, c.Kind)))
 	}
 	source, err := s.inspectSource()

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
-	"github.com/weft-hadoop/weft/internal/support/slowway"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -45,7 +45,7 @@ func planInitialLoad(ctx context.Context, o Options, made *Result, key sqlwrite.
 		return nil
 	}
 	if key.Obstacle != "" {
-		slowway.Report(o.Log, "the new table is loaded with its key in place, because "+key.Obstacle)
+		weaker.ReportSlower(o.Log, "the new table is loaded with its key in place, because "+key.Obstacle)
 		return nil
 	}
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, plan, o.Log)

@@ -7,10 +7,10 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/cells"
-	"github.com/weft-hadoop/weft/internal/support/digits"
+	"github.com/weft-hadoop/weft/internal/support/numeric"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/special"
+	"github.com/weft-hadoop/weft/internal/support/spreadsheet"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/internal/transform/expr"
@@ -61,7 +61,7 @@ func (s *numberSizer) mapColumns(ctx context.Context, writer *abilities.Writer) 
 
 func (s *numberSizer) mapMeasured(ctx context.Context, writer *abilities.Writer) ([]plugins.Column, []plugins.Finding, error) {
 	target, found, err := s.mapOnce(ctx, writer)
-	if err == nil && slices.ContainsFunc(target, cells.IsWatched) {
+	if err == nil && slices.ContainsFunc(target, spreadsheet.IsWatched) {
 		texts, err := s.sizeCells(writer, target)
 		return target, append(found, texts...), err
 	}
@@ -97,7 +97,7 @@ func (s *numberSizer) mapMeasured(ctx context.Context, writer *abilities.Writer)
 	for n, i := range asked {
 		for _, misfit := range s.misfits() {
 			if misfit.Column == s.columns[i].Name {
-				measured[n] = digits.Max(measured[n], misfit.Digits)
+				measured[n] = numeric.MaxDigits(measured[n], misfit.Digits)
 			}
 		}
 		s.columns[i].Digits = &measured[n]
@@ -112,7 +112,7 @@ func (s *numberSizer) mapMeasured(ctx context.Context, writer *abilities.Writer)
 func (s *numberSizer) mapOnce(ctx context.Context, writer *abilities.Writer) ([]plugins.Column, []plugins.Finding, error) {
 	target, found, err := mapGrownColumns(ctx, writer, s.columns)
 	for i, to := range target {
-		if to.Sizing == nil || to.Kind != plugins.KindDecimal || cells.IsWatched(to) {
+		if to.Sizing == nil || to.Kind != plugins.KindDecimal || spreadsheet.IsWatched(to) {
 			continue
 		}
 		from := s.columns[i]
@@ -218,12 +218,12 @@ func hintForMisfits(from, to plugins.Column) plugins.Advice {
 // reviewTypes warns of the columns that the writer could not widen. The rows that do not fit those are dirty.
 func (s *numberSizer) reviewTypes(target []plugins.Column) (found []plugins.Finding) {
 	for i, c := range target {
-		if c.Sizing == nil || c.Kind != plugins.KindDecimal || digits.Fit(*s.columns[i].Digits, c) {
+		if c.Sizing == nil || c.Kind != plugins.KindDecimal || numeric.Fit(*s.columns[i].Digits, c) {
 			continue
 		}
 		target[i].Sizing = nil
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema,
-			Text: fmt.Sprintf("column %q: the source has %s, and this run cannot widen %s, so such rows are dirty", c.Name, digits.Describe(*s.columns[i].Digits), c.SourceType)}.
+			Text: fmt.Sprintf("column %q: the source has %s, and this run cannot widen %s, so such rows are dirty", c.Name, numeric.DescribeDigits(*s.columns[i].Digits), c.SourceType)}.
 			WithAdvice(hintForMisfits(s.columns[i], c)))
 	}
 	return found
@@ -234,8 +234,8 @@ func (s *numberSizer) reviewTypes(target []plugins.Column) (found []plugins.Find
 func (s *numberSizer) complete() {
 	var keeping []int
 	for i, c := range s.plan.Target {
-		isWatched := s.canRepeat && (c.Kind == plugins.KindDecimal || cells.IsWatched(c))
-		if c.Sizing != nil && !cells.IsWatched(c) && (isWatched || c.Kind == plugins.KindString) || s.takesWords(i) {
+		isWatched := s.canRepeat && (c.Kind == plugins.KindDecimal || spreadsheet.IsWatched(c))
+		if c.Sizing != nil && !spreadsheet.IsWatched(c) && (isWatched || c.Kind == plugins.KindString) || s.takesWords(i) {
 			keeping = append(keeping, i)
 		}
 		if !isWatched {

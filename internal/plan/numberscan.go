@@ -8,7 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/digits"
+	"github.com/weft-hadoop/weft/internal/support/numeric"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -81,7 +81,7 @@ func (s *numberSizer) readNumbers(ctx context.Context, probe *job.Plan, columns 
 	quiet.Log = nil // the run gives the same warnings
 	err := (&Sketch{Plan: probe}).ReadAll(ctx, quiet, func(b *plugins.Batch) error {
 		for n, i := range columns {
-			measured[n] = digits.Max(measured[n], digits.In(&b.Columns[i]))
+			measured[n] = numeric.MaxDigits(measured[n], numeric.DigitsIn(&b.Columns[i]))
 		}
 		rows += b.Rows
 		if s.canRepeat && rows >= digitSampleRows || time.Now().After(deadline) {

@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/snakecase"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange/renames"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
@@ -133,7 +133,7 @@ func oldRowsStay(ctx context.Context, o Options, s withSplits) (_ bool, err erro
 // givesName reports whether the job gives a column this name. With the column's own name, the user confirms it as it is.
 func givesName(spec *job.Spec, from, to string) bool {
 	isIt := func(r transform.Rename) bool {
-		return strings.EqualFold(r.From, from) && (strings.EqualFold(r.To, to) || spec.HasSnakeCase() && strings.EqualFold(snakecase.Of(r.To), to))
+		return strings.EqualFold(r.From, from) && (strings.EqualFold(r.To, to) || spec.HasSnakeCase() && strings.EqualFold(spelling.SnakeCase(r.To), to))
 	}
 	return slices.ContainsFunc(spec.Transforms, func(s transform.Step) bool { return slices.ContainsFunc(s.Rename, isIt) })
 }

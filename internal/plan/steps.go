@@ -12,8 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
@@ -89,7 +89,7 @@ func makePlan(ctx context.Context, o Options) (*Result, error) {
 
 // checkSessionZone refuses the setting where it would have no effect.
 func checkSessionZone(spec *job.Spec, registry *plugins.Registry) error {
-	hint := remedy.Hint("remove %s", remedy.Setting(sessionzone.Key, spec.Setting.SessionZone))
+	hint := remedy.Hint("remove %s", remedy.Setting(jobsetting.SessionZoneKey, spec.Setting.SessionZone))
 	switch {
 	case spec.Setting.SessionZone == "":
 		return nil

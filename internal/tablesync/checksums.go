@@ -12,7 +12,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqlsum"
-	"github.com/weft-hadoop/weft/internal/support/slowway"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
@@ -79,7 +78,7 @@ func (p *Planner) PlanChecksums(ctx context.Context, newWriter func() (plugins.W
 	err = p.compareChecksums(ctx, reader, source.Shared(), target)
 	if errors.Is(err, sqlsum.ErrReadRows) {
 		if source := source.Shared(); sqlsum.MayOpen(source, 0) { // the job has asked for checksums
-			slowway.Report(source.Setup.Log, "the sync reads all rows, and compares no checksums: "+err.Error())
+			weaker.ReportSlower(source.Setup.Log, "the sync reads all rows, and compares no checksums: "+err.Error())
 		}
 		return false, nil
 	}

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
-	"github.com/weft-hadoop/weft/internal/support/snakecase"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/internal/transform/expr"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -41,7 +41,7 @@ func uses(text string, is func(string) bool) bool {
 func (list Steps) Changes(column string) bool {
 	is := sameName(column)
 	if list.HasSnakeCase() {
-		if snakecase.Of(column) != column {
+		if spelling.SnakeCase(column) != column {
 			return true
 		}
 		is = sameSnakeCase(column)

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/snakecase"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,7 +22,7 @@ func (c *compiler) snakeCase() error {
 	oldNames := make(map[string]string, len(c.results))
 	for i := range c.results {
 		r := &c.results[i]
-		name := snakecase.Of(r.Name)
+		name := spelling.SnakeCase(r.Name)
 		if other, isTaken := oldNames[name]; isTaken {
 			refusal := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "transform",
 				Err: fmt.Errorf("the columns %q and %q would both be %q in snake_case", other, r.Name, name)}
@@ -34,8 +34,8 @@ func (c *compiler) snakeCase() error {
 }
 
 func sameSnakeCase(name string) func(string) bool {
-	name = snakecase.Of(name)
-	return func(other string) bool { return snakecase.Of(other) == name }
+	name = spelling.SnakeCase(name)
+	return func(other string) bool { return spelling.SnakeCase(other) == name }
 }
 
 // spellingsOf returns the names under which the steps compute or rename a column that then gets a name in snake_case.
@@ -55,7 +55,7 @@ func (list Steps) spellingsOf(name string) (names []string) {
 // referencesInSnakeCase renames the columns of another table, because all tables of a job are spelled alike.
 func referencesInSnakeCase(key plugins.ForeignKey) (names []string) {
 	for _, name := range key.References {
-		names = append(names, snakecase.Of(name))
+		names = append(names, spelling.SnakeCase(name))
 	}
 	return names
 }

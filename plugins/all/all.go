@@ -1,5 +1,5 @@
-// Package all lists the systems that weft can read and write. To add one, create a folder below
-// plugins/internal, and add a line here.
+// Package all lists the systems that weft can read and write. To add one, create a folder in
+// plugins, and add a line here.
 package all
 
 import (

@@ -11,7 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -90,10 +90,10 @@ type ReaderConfig struct {
 	Final         bool     `json:"final" level:"advanced" doc:"Reads a table whose engine merges rows with FINAL."`
 	BinaryColumns []string `json:"binaryColumns" level:"advanced" doc:"The String columns that hold bytes, not UTF-8."`
 
-	IncreColumn   string           `json:"increColumn" doc:"Makes the job incremental: each run reads only the rows that are new in this column. It holds an integer, a date or a time that grows."`
-	StartLocation jsonsetting.Text `json:"startLocation" type:"string or number" doc:"The value after which the first incremental run starts. Later runs ignore it."`
-	PositionName  string           `json:"positionName" level:"advanced" doc:"The name of the incremental position (watermark). Runs with the same name continue where the last of them ended. Default: weft derives one from the job."`
-	Reread        plugins.Reread   `json:"reread" level:"advanced" values:"window,all,nothing" doc:"Which rows the writer of an incremental job removes, so that the run reads them again: those of earlier runs with the same target and preSql, all, or none that the target needs. Set it only if weft asks for it."`
+	IncreColumn   string          `json:"increColumn" doc:"Makes the job incremental: each run reads only the rows that are new in this column. It holds an integer, a date or a time that grows."`
+	StartLocation jobsetting.Text `json:"startLocation" type:"string or number" doc:"The value after which the first incremental run starts. Later runs ignore it."`
+	PositionName  string          `json:"positionName" level:"advanced" doc:"The name of the incremental position (watermark). Runs with the same name continue where the last of them ended. Default: weft derives one from the job."`
+	Reread        plugins.Reread  `json:"reread" level:"advanced" values:"window,all,nothing" doc:"Which rows the writer of an incremental job removes, so that the run reads them again: those of earlier runs with the same target and preSql, all, or none that the target needs. Set it only if weft asks for it."`
 }
 
 // Validate implements plugins.Config.
@@ -124,8 +124,8 @@ type WriterConfig struct {
 	Types        map[string]string      `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"price\": \"Decimal(12,2)\"}. auto gives a column the type that weft chooses."`
 	SchemaChange string                 `json:"schemaChange" values:"add,fail" doc:"add follows the changes of the source. It is the default for tables that weft has created or synced."`
 	AtLeastOnce  bool                   `json:"atLeastOnce" level:"advanced" doc:"Inserts directly into the table. That works with every engine, but a fault may double rows."`
-	PreSQL       jsonsetting.Strings    `json:"preSql" level:"advanced" type:"string or list of strings" doc:"SQL that runs once, before the first row. @table stands for the table."`
-	PostSQL      jsonsetting.Strings    `json:"postSql" level:"advanced" type:"string or list of strings" doc:"SQL that runs once, after the commit."`
+	PreSQL       jobsetting.Strings     `json:"preSql" level:"advanced" type:"string or list of strings" doc:"SQL that runs once, before the first row. @table stands for the table."`
+	PostSQL      jobsetting.Strings     `json:"postSql" level:"advanced" type:"string or list of strings" doc:"SQL that runs once, after the commit."`
 	EmptyAsNull  bool                   `json:"emptyAsNull" level:"old" doc:"Blank texts become NULL in columns of other types."`
 	Sync         rowsync.RecentSettings `json:"sync" keys:"allowMassDelete,takeOver,replaceOldDay,keepDays,by,lookBack,compareEvery,onGap" when:"writeMode=sync" level:"advanced" doc:"The settings of mode sync."`
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/unnamed"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -74,7 +74,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 		return nil, nil, fault.Fatal(plugins.ReasonSchema, "", "the reader has %d columns, but the writer names %d", len(source), n)
 	}
 	if t != nil && len(w.config.Column) == 0 {
-		source = unnamed.Named(w.setup, source, starNames(t.columns))
+		source = naming.NameByPosition(w.setup, source, starNames(t.columns))
 	}
 	w.design = design{IsNew: t == nil, SortsStaging: w.config.syncs()}
 	if len(w.config.part) > 0 {

@@ -10,19 +10,19 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // OldConnection is the object in which DataX, Addax, FlinkX and ChunJun name the server and the table.
 type OldConnection struct {
-	JdbcURL  jsonsetting.Strings `json:"jdbcUrl" level:"old" type:"string or list of strings" doc:"The URL of the server, such as jdbc:clickhouse://host:8123/database."`
-	Table    jsonsetting.Strings `json:"table" level:"old" type:"string or list of strings" doc:"The name of the table."`
-	QuerySQL jsonsetting.Strings `json:"querySql" level:"old" type:"string or list of strings" doc:"A query in place of table."`
-	Schema   string              `json:"schema" level:"old" doc:"The database of the table."`
-	Username string              `json:"username" level:"old" doc:"The user of ClickHouse."`
-	Password plugins.Secret      `json:"password" level:"old" doc:"The password of that user."`
+	JdbcURL  jobsetting.Strings `json:"jdbcUrl" level:"old" type:"string or list of strings" doc:"The URL of the server, such as jdbc:clickhouse://host:8123/database."`
+	Table    jobsetting.Strings `json:"table" level:"old" type:"string or list of strings" doc:"The name of the table."`
+	QuerySQL jobsetting.Strings `json:"querySql" level:"old" type:"string or list of strings" doc:"A query in place of table."`
+	Schema   string             `json:"schema" level:"old" doc:"The database of the table."`
+	Username string             `json:"username" level:"old" doc:"The user of ClickHouse."`
+	Password plugins.Secret     `json:"password" level:"old" doc:"The password of that user."`
 }
 
 func (c *Connection) isOld() bool {

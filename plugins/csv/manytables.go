@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/csvreader"
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -36,7 +36,7 @@ func (s tableSource) List(ctx context.Context, config plugins.Config, setup plug
 		}
 		folder = "file://" + folder
 	}
-	source := filesource.Source{Find: s.find, Settings: fsys.Settings{DefaultFS: c.DefaultFS, Hadoop: hadoopconfig.Flatten(c.HadoopConfig)}}
+	source := filesource.Source{Find: s.find, Settings: fsys.Settings{DefaultFS: c.DefaultFS, Hadoop: jobsetting.FlattenHadoopConfig(c.HadoopConfig)}}
 	return catalogue.List(ctx, &source, folder, schema, c.Selection, setup.Log)
 }
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/weft-hadoop/weft/internal/support/geopoint"
+	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -266,7 +266,7 @@ func (e *encoder) appendValue(dst []byte, column int) []byte {
 		return e.appendTime(dst, column, e.time(column))
 	}
 	if e.fields[column].isPoint {
-		point, ok := geopoint.ParseStored(v.Bytes(e.row))
+		point, ok := special.ParseStoredPoint(v.Bytes(e.row))
 		if !ok {
 			e.refuse(column, plugins.RowConversion, "the value is no point with longitude and latitude in SRID 0 or 4326")
 		}

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/geopoint"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -178,7 +178,7 @@ func (w *writer) targetColumn(spec Column, from plugins.Column, f field) plugins
 		return text
 	case isText && f.typ == "binary" && w.config.dialect != plugins.DialectNative: // the old tools expect base64
 		return text
-	case geopoint.IsBinary(from) && f.typ == "geo_point":
+	case special.IsBinaryPoint(from) && f.typ == "geo_point":
 		return same
 	case !scalar:
 		return plugins.Column{Kind: plugins.KindJSON}

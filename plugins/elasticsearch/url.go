@@ -5,7 +5,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/support/urlpath"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -13,11 +13,11 @@ var urls = &plugins.URLs{Schemes: []string{"elasticsearch", "elasticsearch+https
 	Example: "elasticsearch://host:9200/index, or elasticsearch+https://user@host:9200/index", ServerKeys: []string{"address", "hosts", "pathPrefix", "tls"}, Locate: locate}
 
 func locate(r plugins.URLRequest) (a plugins.Address, err error) {
-	u, err := urlpath.Parse(r.URL, r.Path)
+	u, err := naming.ParseURL(r.URL, r.Path)
 	if err != nil {
 		return a, err
 	}
-	names, err := urlpath.Names(u.Path)
+	names, err := naming.NamesInPath(u.Path)
 	if err != nil {
 		return a, err
 	}

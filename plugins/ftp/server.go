@@ -23,7 +23,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/remote"
 	"github.com/weft-hadoop/weft/internal/fsys/sftp"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -42,11 +42,11 @@ type Server struct {
 	ImplicitTLS    bool          `json:"implicitTls" level:"advanced" level.sftp:"hidden" doc:"For ftps: TLS starts before the greeting, not with AUTH TLS. It is always so on port 990."`
 	TLS            tlsconfig.TLS `json:"tls" level:"advanced" level.sftp:"hidden" doc:"For ftps: how the server's certificate is checked."`
 
-	PrivateKey     plugins.Secret      `json:"privateKey" level.ftp:"hidden" doc:"The user's key in OpenSSH or PEM format, usually as file:/path. It travels encrypted with the job. A job needs a key or a password."`
-	PrivateKeyPath string              `json:"privateKeyPath" when:"protocol=sftp" when.sftp:"protocol!=ftp,ftps" weft:"alias=keyPath" level:"advanced" level.ftp:"hidden" doc:"A file with the key, on every machine of the run."`
-	Passphrase     plugins.Secret      `json:"passphrase" when:"protocol=sftp" when.sftp:"protocol!=ftp,ftps" weft:"alias=keyPass" level.ftp:"hidden" doc:"Decrypts the key."`
-	HostKey        jsonsetting.Strings `json:"hostKey" type:"string or list of strings" level.ftp:"hidden" doc:"The server's fingerprint, SHA256:..., or several. \"any\" turns the check off."`
-	KnownHosts     string              `json:"knownHosts" level:"advanced" level.ftp:"hidden" doc:"The file of host keys, if there is no hostKey. Default: ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts."`
+	PrivateKey     plugins.Secret     `json:"privateKey" level.ftp:"hidden" doc:"The user's key in OpenSSH or PEM format, usually as file:/path. It travels encrypted with the job. A job needs a key or a password."`
+	PrivateKeyPath string             `json:"privateKeyPath" when:"protocol=sftp" when.sftp:"protocol!=ftp,ftps" weft:"alias=keyPath" level:"advanced" level.ftp:"hidden" doc:"A file with the key, on every machine of the run."`
+	Passphrase     plugins.Secret     `json:"passphrase" when:"protocol=sftp" when.sftp:"protocol!=ftp,ftps" weft:"alias=keyPass" level.ftp:"hidden" doc:"Decrypts the key."`
+	HostKey        jobsetting.Strings `json:"hostKey" type:"string or list of strings" level.ftp:"hidden" doc:"The server's fingerprint, SHA256:..., or several. \"any\" turns the check off."`
+	KnownHosts     string             `json:"knownHosts" level:"advanced" level.ftp:"hidden" doc:"The file of host keys, if there is no hostKey. Default: ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts."`
 
 	LegacyAlgorithms bool `json:"legacyAlgorithms" when:"protocol=sftp" when.sftp:"protocol!=ftp,ftps" level:"advanced" level.ftp:"hidden" doc:"Also allows CBC, RC4, DSA host keys and weak key exchanges, if the server has nothing better."`
 

@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/files/fileurl"
-	"github.com/weft-hadoop/weft/internal/support/urlpath"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,7 +22,7 @@ func urlsOf(name string) *plugins.URLs {
 }
 
 func locate(r plugins.URLRequest) (a plugins.Address, err error) {
-	u, err := urlpath.Parse(r.URL, r.Path)
+	u, err := naming.ParseURL(r.URL, r.Path)
 	if err != nil {
 		return a, err
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -53,7 +53,7 @@ func (c *connection) connect() (*hbaseclient.Client, error) {
 	if c.client != nil {
 		return c.client, nil
 	}
-	o, err := c.find(hadoopconfig.Flatten(c.settings))
+	o, err := c.find(jobsetting.FlattenHadoopConfig(c.settings))
 	if err != nil {
 		return nil, hbaseclient.SettingsError(err)
 	}
@@ -106,5 +106,5 @@ func services(settings []byte) []plugins.Service {
 		HBaseConfig map[string]any `json:"hbaseConfig"`
 	}
 	_ = json.Unmarshal(settings, &c) // Validate reports wrong settings
-	return []plugins.Service{{Kind: plugins.ServiceHBase, Settings: hadoopconfig.Flatten(c.HBaseConfig)}}
+	return []plugins.Service{{Kind: plugins.ServiceHBase, Settings: jobsetting.FlattenHadoopConfig(c.HBaseConfig)}}
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/support/urlpath"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -12,7 +12,7 @@ var urls = &plugins.URLs{Schemes: []string{"hbase"}, Example: "hbase://namespace
 	ServerKeys: []string{"hbaseConfig"}, Locate: locate}
 
 func locate(r plugins.URLRequest) (a plugins.Address, err error) {
-	servers, namespace, table, err := urlpath.InCatalogue(r.URL, r.Path)
+	servers, namespace, table, err := naming.InCatalogue(r.URL, r.Path)
 	if err != nil {
 		return a, err
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -63,7 +63,7 @@ func (w *writer) Guarantee() (plugins.Guarantee, string) {
 
 // TargetInfo implements plugins.TargetDescriber.
 func (w *writer) TargetInfo() plugins.TargetInfo {
-	name, quorum := w.config.table.String(), hadoopconfig.Flatten(w.settings)["hbase.zookeeper.quorum"]
+	name, quorum := w.config.table.String(), jobsetting.FlattenHadoopConfig(w.settings)["hbase.zookeeper.quorum"]
 	return plugins.TargetInfo{
 		Target:    plugins.Target{Servers: strings.Fields(strings.ReplaceAll(quorum, ",", " ")), Name: name},
 		Resources: func() []plugins.Resource { return w.resources(name) },
@@ -262,7 +262,7 @@ func (w *writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 // resources names a table by the first server of the job's ZooKeeper quorum. Without one it is the HBase of the site.
 func (c *connection) resources(table string) []plugins.Resource {
 	namespace := "hbase"
-	if first, _, _ := strings.Cut(hadoopconfig.Flatten(c.settings)["hbase.zookeeper.quorum"], ","); first != "" {
+	if first, _, _ := strings.Cut(jobsetting.FlattenHadoopConfig(c.settings)["hbase.zookeeper.quorum"], ","); first != "" {
 		namespace += "://" + strings.TrimSpace(first)
 	}
 	return []plugins.Resource{{Dataset: plugins.Dataset{Namespace: namespace, Name: table}}}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/tablefiles"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -79,7 +79,7 @@ func (w *warehouse) findFormat(t *metastore.Table, s metastore.Storage) (_ forma
 	}
 	switch f.FileType {
 	case orc:
-		p[metastore.ORCProleptic] = cmp.Or(p[metastore.ORCProleptic], hadoopconfig.Flatten(w.HadoopConfig)[metastore.ORCProleptic])
+		p[metastore.ORCProleptic] = cmp.Or(p[metastore.ORCProleptic], jobsetting.FlattenHadoopConfig(w.HadoopConfig)[metastore.ORCProleptic])
 		return format{FileType: orc, IsProleptic: p.isTrue(metastore.ORCProleptic), ByPosition: p.isTrue(metastore.ORCByPosition)}, ""
 	case parquet:
 		return format{FileType: parquet, ByPosition: tableProperties(t).isTrue("parquet.column.index.access")}, ""

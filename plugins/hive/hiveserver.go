@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,7 +22,7 @@ const serverHint = `name HiveServer2 in the job, "jdbcUrl": "jdbc:hive2://host:1
 // if no server is known: "it is a view".
 func (w *warehouse) session(ctx context.Context, why string) (*hiveserver.Session, error) {
 	settings := map[string]string{}
-	maps.Copy(settings, hadoopconfig.Flatten(w.HadoopConfig))
+	maps.Copy(settings, jobsetting.FlattenHadoopConfig(w.HadoopConfig))
 	if w.Metastore != "" { // the server of the site may have other tables
 		settings["hive.metastore.uris"] = w.Metastore
 	}

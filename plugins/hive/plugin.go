@@ -8,7 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -56,7 +56,7 @@ func services(settings []byte) (list []plugins.Service) {
 		HadoopConfig                   map[string]any
 	}
 	_ = json.Unmarshal(settings, &c) // Validate reports wrong settings
-	site := hadoopconfig.Flatten(c.HadoopConfig)
+	site := jobsetting.FlattenHadoopConfig(c.HadoopConfig)
 	if c.Query == "" && !strings.EqualFold(c.Via, "hiveserver") {
 		list = append(list, plugins.Service{Kind: plugins.ServiceMetastore, Address: c.Metastore, Settings: site})
 	}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/support/urlpath"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -18,7 +18,7 @@ func locate(r plugins.URLRequest) (a plugins.Address, err error) {
 	text := r.URL
 	if strings.HasPrefix(strings.ToLower(text), "jdbc:") {
 		base, _, _ := strings.Cut(strings.NewReplacer("?", ";", "#", ";").Replace(text), ";")
-		u, err := urlpath.Parse(base, "")
+		u, err := naming.ParseURL(base, "")
 		if err != nil {
 			return a, err
 		}
@@ -28,7 +28,7 @@ func locate(r plugins.URLRequest) (a plugins.Address, err error) {
 		}
 		a.Settings["jdbcUrl"], text = r.URL, "hive://"+database
 	}
-	servers, database, table, err := urlpath.InCatalogue(text, r.Path)
+	servers, database, table, err := naming.InCatalogue(text, r.Path)
 	if err != nil {
 		return a, err
 	}

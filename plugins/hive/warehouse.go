@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -69,7 +69,7 @@ func (w *warehouse) withMetastore(fn func(*metastore.Client) error) (err error) 
 		w.client, _ = w.pool.Take(w.poolKey()).(*metastore.Client) // it connects again by itself
 	}
 	if w.client == nil {
-		if w.client, err = w.connect(w.Metastore, hadoopconfig.Flatten(w.HadoopConfig)); err != nil {
+		if w.client, err = w.connect(w.Metastore, jobsetting.FlattenHadoopConfig(w.HadoopConfig)); err != nil {
 			return filesource.Fatal(plugins.ReasonConfig, "find the metastore", `a job can name it: "metastore": "thrift://host:9083"`, err)
 		}
 	}
@@ -78,7 +78,7 @@ func (w *warehouse) withMetastore(fn func(*metastore.Client) error) (err error) 
 
 // poolKey names the metastore and the settings of its client.
 func (w *warehouse) poolKey() string {
-	return fmt.Sprintf("metastore %q %q", w.Metastore, hadoopconfig.Flatten(w.HadoopConfig))
+	return fmt.Sprintf("metastore %q %q", w.Metastore, jobsetting.FlattenHadoopConfig(w.HadoopConfig))
 }
 
 // disconnect closes the connection, or passes it to the next table. The next question opens another one.
@@ -111,7 +111,7 @@ func (w *warehouse) withTableName(ctx context.Context, fn func(*metastore.Client
 
 // source opens the files of the table.
 func (w *warehouse) source(run string) filesource.Source {
-	return filesource.Source{Find: w.find, Run: run, Settings: fsys.Settings{DefaultFS: w.DefaultFS, Hadoop: hadoopconfig.Flatten(w.HadoopConfig)}}
+	return filesource.Source{Find: w.find, Run: run, Settings: fsys.Settings{DefaultFS: w.DefaultFS, Hadoop: jobsetting.FlattenHadoopConfig(w.HadoopConfig)}}
 }
 
 // opener returns the opener of the job's file systems.

@@ -14,9 +14,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
-	"github.com/weft-hadoop/weft/internal/support/unnamed"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -255,7 +255,7 @@ func (w *writer) nameFields(t *metastore.Table, source []plugins.Column) []plugi
 		return source
 	}
 	isStatic := func(key string) bool { return w.config.static[key] != "" }
-	return unnamed.Named(w.setup, source, slices.Concat(namesOf(t.Storage.Columns), slices.DeleteFunc(namesOf(t.PartitionKeys), isStatic)))
+	return naming.NameByPosition(w.setup, source, slices.Concat(namesOf(t.Storage.Columns), slices.DeleteFunc(namesOf(t.PartitionKeys), isStatic)))
 }
 
 // columnsFor returns the job's entry for each column of the reader.

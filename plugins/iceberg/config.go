@@ -12,7 +12,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -126,13 +126,13 @@ func (c Columns) names() []string {
 // ReaderConfig has the settings of the reader.
 type ReaderConfig struct {
 	Address
-	Column        Columns          `json:"column" type:"string or list of strings" doc:"The columns to read. Default: all."`
-	Snapshot      jsonsetting.Text `json:"snapshot" type:"string or number or boolean" doc:"The id of a snapshot, or a branch or tag. Default: the current snapshot."`
-	TruncateNanos bool             `json:"truncateNanos" level:"advanced" doc:"Cuts times to microseconds. Otherwise rows with nanoseconds are dirty."`
-	IncreColumn   string           `json:"increColumn" values:"snapshot" doc:"Makes the job incremental: each run reads the rows that were appended since the snapshot of the last one."`
-	StartLocation jsonsetting.Text `json:"startLocation" type:"string or number" doc:"The snapshot, tag or branch after which the first incremental run starts. Default: it reads all rows."`
-	PositionName  string           `json:"positionName" level:"advanced" doc:"The name of the incremental position (watermark). Runs with the same name continue where the last of them ended. Default: weft derives one from the job."`
-	Reread        plugins.Reread   `json:"reread" level:"advanced" values:"window,all,nothing" doc:"Which rows the writer of an incremental job removes, so that the run reads them again: those of earlier runs with the same target and preSql, all, or none that the target needs. Set it only if weft asks for it."`
+	Column        Columns         `json:"column" type:"string or list of strings" doc:"The columns to read. Default: all."`
+	Snapshot      jobsetting.Text `json:"snapshot" type:"string or number or boolean" doc:"The id of a snapshot, or a branch or tag. Default: the current snapshot."`
+	TruncateNanos bool            `json:"truncateNanos" level:"advanced" doc:"Cuts times to microseconds. Otherwise rows with nanoseconds are dirty."`
+	IncreColumn   string          `json:"increColumn" values:"snapshot" doc:"Makes the job incremental: each run reads the rows that were appended since the snapshot of the last one."`
+	StartLocation jobsetting.Text `json:"startLocation" type:"string or number" doc:"The snapshot, tag or branch after which the first incremental run starts. Default: it reads all rows."`
+	PositionName  string          `json:"positionName" level:"advanced" doc:"The name of the incremental position (watermark). Runs with the same name continue where the last of them ended. Default: weft derives one from the job."`
+	Reread        plugins.Reread  `json:"reread" level:"advanced" values:"window,all,nothing" doc:"Which rows the writer of an incremental job removes, so that the run reads them again: those of earlier runs with the same target and preSql, all, or none that the target needs. Set it only if weft asks for it."`
 }
 
 // Validate implements plugins.Config.

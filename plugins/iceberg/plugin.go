@@ -16,8 +16,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
-	"github.com/weft-hadoop/weft/internal/support/urlpath"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -98,21 +98,21 @@ func locate(r plugins.URLRequest) (a plugins.Address, err error) {
 }
 
 func locateCatalog(a *plugins.Address, base, more string, parameters url.Values) error {
-	u, err := urlpath.Parse(base, more)
+	u, err := naming.ParseURL(base, more)
 	if err != nil {
 		return err
 	}
 	_, protocol, isREST := strings.Cut(u.Scheme, "+")
 	if !isREST {
 		var servers string
-		if servers, a.Database, a.Table, err = urlpath.InCatalogue(base, more); servers != "" {
+		if servers, a.Database, a.Table, err = naming.InCatalogue(base, more); servers != "" {
 			a.Settings["uri"] = "thrift://" + strings.ReplaceAll(servers, ",", ",thrift://")
 		} else if !parameters.Has("warehouse") {
 			a.Settings["catalogType"] = catalogHive
 		}
 		return err
 	}
-	names, err := urlpath.Names(u.Path)
+	names, err := naming.NamesInPath(u.Path)
 	if err != nil || u.Host == "" || len(names) > 2 {
 		return cmp.Or(err, errors.New("the URL has a host, a database and a table; the path of the catalog is ?prefix=/path"))
 	}
@@ -174,5 +174,5 @@ func metastoreOf(settings []byte) []plugins.Service {
 	if !strings.HasPrefix(c.URI, "thrift:") && !strings.EqualFold(c.CatalogType, catalogHive) {
 		return nil
 	}
-	return []plugins.Service{{Kind: plugins.ServiceMetastore, Address: c.URI, Settings: hadoopconfig.Flatten(c.HadoopConfig)}}
+	return []plugins.Service{{Kind: plugins.ServiceMetastore, Address: c.URI, Settings: jobsetting.FlattenHadoopConfig(c.HadoopConfig)}}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -90,7 +90,7 @@ func (t *table) settingsFor(ctx context.Context, location string) (map[string]st
 		}
 		maps.Copy(settings, keys)
 	}
-	maps.Copy(settings, hadoopconfig.Flatten(t.HadoopConfig))
+	maps.Copy(settings, jobsetting.FlattenHadoopConfig(t.HadoopConfig))
 	return settings, nil
 }
 

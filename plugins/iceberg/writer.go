@@ -11,9 +11,9 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/unnamed"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
@@ -89,7 +89,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 		for _, f := range m.schema(m.SchemaID).Fields {
 			names = append(names, f.Name)
 		}
-		source = unnamed.Named(w.setup, source, names)
+		source = naming.NameByPosition(w.setup, source, names)
 	}
 	w.survey = survey{UUID: m.UUID, Snapshot: m.Current, Columns: slices.Clone(source)}
 	d, err := w.designFor(m, source)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/fieldpath"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
@@ -108,7 +108,7 @@ type Column struct {
 
 // UnmarshalJSON implements json.Unmarshaler. A column can be a bare name.
 func (c *Column) UnmarshalJSON(data []byte) error {
-	if jsonsetting.FirstByte(data) == '"' {
+	if jobsetting.FirstByte(data) == '"' {
 		return json.Unmarshal(data, &c.Name)
 	}
 	type object Column

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/urlpath"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -49,11 +49,11 @@ func Plugin() plugins.Plugin {
 }
 
 func locate(r plugins.URLRequest) (a plugins.Address, err error) {
-	u, err := urlpath.Parse(r.URL, r.Path)
+	u, err := naming.ParseURL(r.URL, r.Path)
 	if err != nil {
 		return a, err
 	}
-	names, err := urlpath.Names(u.Path)
+	names, err := naming.NamesInPath(u.Path)
 	if err != nil || u.Host == "" || len(names) > 1 || strings.Contains(u.Host+u.Path, "?") {
 		return a, cmp.Or(err, errors.New("the URL has brokers and at most a topic"))
 	}

@@ -12,7 +12,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 
 	"github.com/weft-hadoop/weft/internal/format/fieldpath"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -90,12 +90,12 @@ type Column struct {
 
 // UnmarshalJSON implements json.Unmarshaler. A column can be a bare name.
 func (c *Column) UnmarshalJSON(data []byte) error {
-	if jsonsetting.FirstByte(data) == '"' {
+	if jobsetting.FirstByte(data) == '"' {
 		return json.Unmarshal(data, &c.Name)
 	}
 	var object struct {
 		Name, Type, Splitter string
-		Value                *jsonsetting.Text
+		Value                *jobsetting.Text
 	}
 	if json.Unmarshal(data, &object) != nil {
 		return errors.New("a column is a name, or an object with the texts name and type")

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -23,7 +23,7 @@ type Field struct {
 
 // UnmarshalJSON implements json.Unmarshaler. A field can be a bare name.
 func (f *Field) UnmarshalJSON(data []byte) error {
-	if jsonsetting.FirstByte(data) == '"' {
+	if jobsetting.FirstByte(data) == '"' {
 		return json.Unmarshal(data, &f.Name)
 	}
 	type plain Field

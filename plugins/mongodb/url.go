@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/support/urlpath"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -16,11 +16,11 @@ const srvScheme = "mongodb+srv"
 
 func locate(r plugins.URLRequest) (a plugins.Address, err error) {
 	place, parameters, _ := strings.Cut(r.URL, "?")
-	u, err := urlpath.Parse(place, r.Path)
+	u, err := naming.ParseURL(place, r.Path)
 	if err != nil {
 		return a, err
 	}
-	names, err := urlpath.Names(u.Path)
+	names, err := naming.NamesInPath(u.Path)
 	if err != nil {
 		return a, err
 	}

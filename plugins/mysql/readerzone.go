@@ -10,9 +10,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -54,7 +54,7 @@ func (r *Reader) executeInZone(ctx context.Context, split sqlread.Split, at sqlr
 	}
 	for i := range min(len(converted), len(plain)) {
 		if plain[i].isTimestamp() && converted[i].typ != typeDatetime {
-			return nil, sqlconn.Fatal("", plugins.ReasonConfig, "remove "+sessionzone.Key, "the server cannot convert column %s to UTC", plain[i].name)
+			return nil, sqlconn.Fatal("", plugins.ReasonConfig, "remove "+jobsetting.SessionZoneKey, "the server cannot convert column %s to UTC", plain[i].name)
 		}
 		if plain[i].isTimestamp() {
 			converted[i] = plain[i]
@@ -67,7 +67,7 @@ func (r *Reader) executeInZone(ctx context.Context, split sqlread.Split, at sqlr
 // them. isConverted says that the statement needs no further subquery.
 func (r *Reader) refuseMovedInstants(ctx context.Context, split sqlread.Split, statement string, result []columnDefinition, isConverted bool) error {
 	zone := r.bulk.server.zone.ofApplication(r.Setup.SessionZone)
-	if r.Setup.TakesWallClocks || sessionzone.IsOffset(zone.name) {
+	if r.Setup.TakesWallClocks || jobsetting.IsZoneOffset(zone.name) {
 		return nil
 	}
 	conn, err := r.catalogConn(ctx, split.Endpoint)
@@ -98,7 +98,7 @@ func (r *Reader) refuseMovedInstants(ctx context.Context, split sqlread.Split, s
 	if found == nil {
 		return pick.If(isServerError(err, errDuplicateColumn), nil, err) // the statement itself has the hint for that
 	}
-	return sqlconn.Fatal("", plugins.ReasonConfig, remedy.Hint("read the table itself, or choose a fixed offset with %s", remedy.Setting(sessionzone.Key, "+HH:MM")),
+	return sqlconn.Fatal("", plugins.ReasonConfig, remedy.Hint("read the table itself, or choose a fixed offset with %s", remedy.Setting(jobsetting.SessionZoneKey, "+HH:MM")),
 		"%s has a time from the hour that the zone %s repeats in autumn, which MySQL would move in a view or a query", r.Job.Subject(split), zone)
 }
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 )
 
 // When summer time ends, two instants have the same wall clock. MySQL passes most values of a TIMESTAMP through the wall
@@ -52,7 +52,7 @@ func (s *writeSession) repeatedHours(ctx context.Context) (repeatedHours, error)
 }
 
 func repeatedHoursOf(ctx context.Context, query sqlddl.Query, address, zone string) (repeatedHours, error) {
-	if sessionzone.IsOffset(zone) {
+	if jobsetting.IsZoneOffset(zone) {
 		return nil, nil
 	}
 	key := [2]string{address, zone}

@@ -9,8 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/pick"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -32,7 +32,7 @@ func zoneOf(s plugins.Setup) sessionZone {
 	if s.ToolSessions {
 		return ofDriver
 	}
-	return pick.If(sessionzone.IsUTC(s.SessionZone), inUTC, sessionZone(s.SessionZone))
+	return pick.If(jobsetting.IsUTC(s.SessionZone), inUTC, sessionZone(s.SessionZone))
 }
 
 // isChosen reports whether a TIMESTAMP is an instant, although the session is not in UTC.
@@ -43,7 +43,7 @@ func (z sessionZone) statements() []sessionStatement {
 	switch z {
 	case ofDriver:
 		return nil
-	case sessionzone.OfServer:
+	case jobsetting.ZoneOfServer:
 		return []sessionStatement{required("time_zone = @@global.time_zone")}
 	}
 	return []sessionStatement{required("time_zone = " + quoteText(cmp.Or(string(z), utcOffset)))}
@@ -57,12 +57,12 @@ const serverZoneSQL = "@@global.time_zone, @@system_time_zone"
 
 // isUTC does not trust a system that says GMT, which is also the winter time of London.
 func (z serverZone) isUTC() bool {
-	return sessionzone.IsUTC(z.name) || z.name == "SYSTEM" && z.ofSystem == "UTC"
+	return jobsetting.IsUTC(z.name) || z.name == "SYSTEM" && z.ofSystem == "UTC"
 }
 
 // ofApplication returns the zone of the application's sessions. chosen is the setting sessionTimezone.
 func (z serverZone) ofApplication(chosen string) serverZone {
-	return pick.If(chosen == "" || chosen == sessionzone.OfServer, z, serverZone{name: chosen})
+	return pick.If(chosen == "" || chosen == jobsetting.ZoneOfServer, z, serverZone{name: chosen})
 }
 
 // String names the zone in a message.

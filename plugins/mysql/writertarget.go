@@ -11,9 +11,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
-	"github.com/weft-hadoop/weft/internal/support/geopoint"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -83,7 +83,7 @@ func (s *writeSession) readSRIDs(ctx context.Context, table *tableInfo) error {
 	const query = "SELECT 0 /*!80003 + COALESCE(srs_id, 0) */ FROM information_schema.columns WHERE " + thisTable + " AND column_name = ?"
 	for i := range table.columns {
 		c := &table.columns[i]
-		if !geopoint.IsBinary(c.Column) {
+		if !special.IsBinaryPoint(c.Column) {
 			continue
 		}
 		c.SRID = new(uint32)

@@ -9,10 +9,10 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -301,7 +301,7 @@ func (s *writeSession) isJobSQLInZone(ctx context.Context, statement string) (bo
 		return t != nil, err
 	}
 	hint := remedy.Hint("write the statement for that zone, and add %s. If the application works in UTC, add %s",
-		remedy.Setting(sessionzone.Key, sessionzone.OfServer), remedy.Setting(sessionzone.Key, "UTC"))
+		remedy.Setting(jobsetting.SessionZoneKey, jobsetting.ZoneOfServer), remedy.Setting(jobsetting.SessionZoneKey, "UTC"))
 	return false, sqlconn.Fatal("", plugins.ReasonConfig, hint,
 		"the statement would run in UTC, but table %s computes a column, an index or a check in the time zone %s", change.Table, s.serverZone)
 }

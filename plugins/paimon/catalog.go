@@ -18,7 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -39,7 +39,7 @@ type table struct {
 const databaseSuffix = ".db"
 
 func (s services) table(a Address) *table {
-	settings := hadoopconfig.Flatten(a.HadoopConfig)
+	settings := jobsetting.FlattenHadoopConfig(a.HadoopConfig)
 	t := &table{Address: a, schemas: map[int64]*schema{}, manifests: map[string][]entry{},
 		Files:     lake.Files{Find: s.find, Settings: func(context.Context, string) (map[string]string, error) { return settings, nil }},
 		Metastore: lake.Metastore{Connect: s.connect, Address: a.URI, Config: a.HadoopConfig}}

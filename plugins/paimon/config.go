@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -73,9 +73,9 @@ func (a *Address) Validate() []plugins.Finding {
 // ReaderConfig has the settings of the reader.
 type ReaderConfig struct {
 	Address
-	Column        jsonsetting.Strings `json:"column" type:"string or list of strings" doc:"The columns to read. Default: all."`
-	Snapshot      jsonsetting.Text    `json:"snapshot" type:"string or number or boolean" doc:"The id of a snapshot, or a tag. Default: the latest snapshot."`
-	TruncateNanos bool                `json:"truncateNanos" level:"advanced" doc:"Cuts times to microseconds. Otherwise rows with nanoseconds are dirty."`
+	Column        jobsetting.Strings `json:"column" type:"string or list of strings" doc:"The columns to read. Default: all."`
+	Snapshot      jobsetting.Text    `json:"snapshot" type:"string or number or boolean" doc:"The id of a snapshot, or a tag. Default: the latest snapshot."`
+	TruncateNanos bool               `json:"truncateNanos" level:"advanced" doc:"Cuts times to microseconds. Otherwise rows with nanoseconds are dirty."`
 }
 
 // Validate implements plugins.Config.

@@ -11,8 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/lake"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
-	"github.com/weft-hadoop/weft/internal/support/urlpath"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -60,7 +60,7 @@ func locate(r plugins.URLRequest) (a plugins.Address, err error) {
 		err = locateInWarehouse(&a, r)
 	} else {
 		var servers string
-		if servers, a.Database, a.Table, err = urlpath.InCatalogue(r.URL, r.Path); servers != "" {
+		if servers, a.Database, a.Table, err = naming.InCatalogue(r.URL, r.Path); servers != "" {
 			a.Settings["uri"] = "thrift://" + strings.ReplaceAll(servers, ",", ",thrift://")
 		}
 	}
@@ -81,7 +81,7 @@ func locate(r plugins.URLRequest) (a plugins.Address, err error) {
 
 // locateInWarehouse reads WAREHOUSE/DATABASE/TABLE. A path that ends with a slash or with .db names a database.
 func locateInWarehouse(a *plugins.Address, r plugins.URLRequest) error {
-	u, err := urlpath.Parse(r.URL, r.Path)
+	u, err := naming.ParseURL(r.URL, r.Path)
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func locateInWarehouse(a *plugins.Address, r plugins.URLRequest) error {
 	if u.User != "" || strings.Contains(u.Host+u.Path, "?") {
 		return errors.New("the URL takes no user and no parameters")
 	}
-	names, err := urlpath.Names(u.Path)
+	names, err := naming.NamesInPath(u.Path)
 	if err != nil {
 		return err
 	}
@@ -153,5 +153,5 @@ func metastoreOf(settings []byte) []plugins.Service {
 	if !a.usesMetastore() {
 		return nil
 	}
-	return []plugins.Service{{Kind: plugins.ServiceMetastore, Address: a.URI, Settings: hadoopconfig.Flatten(a.HadoopConfig)}}
+	return []plugins.Service{{Kind: plugins.ServiceMetastore, Address: a.URI, Settings: jobsetting.FlattenHadoopConfig(a.HadoopConfig)}}
 }

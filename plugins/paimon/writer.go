@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/unnamed"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -83,7 +83,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		for _, f := range v.Fields {
 			names = append(names, f.Name)
 		}
-		base, source = v.schema, unnamed.Named(w.setup, source, names)
+		base, source = v.schema, naming.NameByPosition(w.setup, source, names)
 		w.survey.Created, err = w.createdAt(ctx)
 		w.survey.Schema, w.survey.Base.ID = base.ID, v.snapshot.ID
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -29,9 +29,9 @@ const utc = "'UTC'"
 // zoneValue spells a value of sessionTimezone for SET. The server would read +08:00 by the rule of POSIX, as west of Greenwich.
 func zoneValue(zone string) string {
 	switch {
-	case zone == sessionzone.OfServer:
+	case zone == jobsetting.ZoneOfServer:
 		return "DEFAULT"
-	case sessionzone.IsOffset(zone):
+	case jobsetting.IsZoneOffset(zone):
 		return "'<" + strings.Replace(zone, ":", "", 1) + ">" + pick.If(zone[0] == '+', "-", "+") + zone[1:] + "'"
 	}
 	return sqltext.QuoteText(cmp.Or(zone, "UTC"))
@@ -59,7 +59,7 @@ var _ sqlread.ZonedDatabase = (*Reader)(nil)
 // ServerZone implements sqlread.ZonedDatabase. It is unknown if the job's own statements set the zone.
 func (r *Reader) ServerZone(ctx context.Context, endpoint int) (string, error) {
 	s, err := r.connect(ctx, endpoint)
-	if err != nil || s.pooled == nil && !sessionzone.IsUTC(s.pg.ParameterStatus("TimeZone")) {
+	if err != nil || s.pooled == nil && !jobsetting.IsUTC(s.pg.ParameterStatus("TimeZone")) {
 		return "", err
 	}
 	return s.serverZone, nil
@@ -84,8 +84,8 @@ type writerZones struct {
 }
 
 func newWriterZones(setup plugins.Setup, serverZone string) writerZones {
-	zone := cmp.Or(setup.SessionZone, sessionzone.OfServer)
-	if setup.ToolSessions || sessionzone.IsUTC(pick.If(zone == sessionzone.OfServer, serverZone, zone)) {
+	zone := cmp.Or(setup.SessionZone, jobsetting.ZoneOfServer)
+	if setup.ToolSessions || jobsetting.IsUTC(pick.If(zone == jobsetting.ZoneOfServer, serverZone, zone)) {
 		return writerZones{}
 	}
 	return writerZones{ofApplication: zoneValue(zone), isChosen: setup.SessionZone != "", tables: map[string]zoneUse{}}

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 	"github.com/weft-hadoop/weft/plugins/s3"
@@ -21,7 +21,7 @@ import (
 
 // native returns the plugin "oss", and a function that fills and validates one of its configs.
 func (s *site) native(side params) (plugins.Plugin, func(plugins.Config) plugins.Config) {
-	files := hadoop.NewFileSystems((&backend.Config{Environ: s.environ}).Getenv, nil)
+	files := hadoop.NewFileSystems(testenv.Lookup(s.environ), nil)
 	s.t.Cleanup(func() { must(s.t, files.Close()) })
 	return s3.Plugins(files.Opener)[1], func(c plugins.Config) plugins.Config {
 		text, err := json.Marshal(s.dataX("", side)["parameter"])

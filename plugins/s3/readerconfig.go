@@ -12,15 +12,15 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/tablefiles"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // ReaderConfig is the reader's side of a job.
 type ReaderConfig struct {
 	Store
-	Object       jsonsetting.Strings   `json:"object" level:"required" type:"string or list of strings" doc:"The names of objects, or patterns. * stands for any text, also with slashes, and ? for one character." doc.oss:"The names of objects, or patterns. * stands for any text, also with slashes, and ? for one character or none."`
-	Objects      jsonsetting.Strings   `json:"objects" type:"string or list of strings" level:"hidden" doc:"In ChunJun jobs, the names of objects. A name that ends in .* selects all that begin like it."`
+	Object       jobsetting.Strings    `json:"object" level:"required" type:"string or list of strings" doc:"The names of objects, or patterns. * stands for any text, also with slashes, and ? for one character." doc.oss:"The names of objects, or patterns. * stands for any text, also with slashes, and ? for one character or none."`
+	Objects      jobsetting.Strings    `json:"objects" type:"string or list of strings" level:"hidden" doc:"In ChunJun jobs, the names of objects. A name that ends in .* selects all that begin like it."`
 	ObjectsRegex string                `json:"objectsRegex" level:"hidden" doc:"In ChunJun jobs, a regular expression that must occur in the last part of the names that .* selects."`
 	UseV2        bool                  `json:"useV2" level:"hidden" doc:"In ChunJun jobs, false turns objectsRegex off."`
 	Column       []textfile.ColumnSpec `json:"column" type:"list of strings or numbers or objects" doc:"The fields to read, as names, places or objects. Default: all, as strings."`

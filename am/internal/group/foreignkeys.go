@@ -11,8 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/am/internal/tablerun"
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/parallel"
 	"github.com/weft-hadoop/weft/internal/support/retry"
-	"github.com/weft-hadoop/weft/internal/support/sweep"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -33,7 +33,7 @@ type ForeignKeys struct {
 func (k ForeignKeys) AddAll(ctx context.Context, changed []job.Table) iter.Seq2[job.Table, error] {
 	return func(yield func(job.Table, error) bool) {
 		var linking []job.Table
-		validating := sweep.Over(ctx, len(changed))
+		validating := parallel.Sweep(ctx, len(changed))
 		for _, table := range changed {
 			err := k.withLinker(table, nil, func(_ *tablerun.Target, linker plugins.TableLinker) error {
 				err := tablesync.LinksFailed(ctx, linker, k.validate(validating, linker))

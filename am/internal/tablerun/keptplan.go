@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlsync"
 	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
-	"github.com/weft-hadoop/weft/internal/support/buildid"
+	"github.com/weft-hadoop/weft/internal/support/checksum"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -34,12 +34,12 @@ type KeptPlans struct {
 // LoadKeptPlans returns nil for a job that keeps no plan. spec is the whole job.
 func LoadKeptPlans(ctx context.Context, root checkpoint.Root, spec *job.Spec, tables []job.Table) *KeptPlans {
 	s := spec.Setting
-	if needsSlot(s) || s.Subset != nil || s.Limit > 0 || s.RequireEmptyTarget || s.CurrentRows || len(s.Rebuild) > 0 || !spec.OnlySyncs() || buildid.Own() == "" {
+	if needsSlot(s) || s.Subset != nil || s.Limit > 0 || s.RequireEmptyTarget || s.CurrentRows || len(s.Rebuild) > 0 || !spec.OnlySyncs() || checksum.OfProgram() == "" {
 		return nil
 	}
 	shown := spec.Masked()
 	return &KeptPlans{KeptPlans: root.KeptPlans(ctx, spec.SeriesName(), tables),
-		job: digestOf(buildid.Own(), shown.Dialect, shown.Reader, shown.Writer, shown.Rules, shown.Setting)}
+		job: digestOf(checksum.OfProgram(), shown.Dialect, shown.Reader, shown.Writer, shown.Rules, shown.Setting)}
 }
 
 func digestOf(parts ...any) string {

@@ -16,7 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
-	"github.com/weft-hadoop/weft/internal/support/slowway"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -117,7 +117,7 @@ func (r *Run) giveUpPlan(ctx context.Context, why *sched.Failure) bool {
 	if r.misfits == nil || r.mustLoadAgain.Load() || r.mustReadAgain.Load() { // the text of a misfit is the cause already
 		flaw += ": " + why.Cause
 	}
-	slowway.Report(r.Log, flaw)
+	weaker.ReportSlower(r.Log, flaw)
 	return true
 }
 

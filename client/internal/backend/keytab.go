@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 )
 
@@ -23,10 +23,10 @@ func (s *Session) OfferKeytabs(spec *job.Spec) {
 		if json.Unmarshal(side.config, &config) != nil {
 			continue // the plugin says what is wrong with it
 		}
-		settings := hadoopconfig.Flatten(config)
+		settings := jobsetting.FlattenHadoopConfig(config)
 		hadoop, _ := config["hadoopConfig"].(map[string]any)
 		hbase, _ := config["hbaseConfig"].(map[string]any)
-		nested := []map[string]string{hadoopconfig.Flatten(hadoop), hadoopconfig.Flatten(hbase)}
+		nested := []map[string]string{jobsetting.FlattenHadoopConfig(hadoop), jobsetting.FlattenHadoopConfig(hbase)}
 		if file := settings["kerberosKeytabFilePath"]; file != "" && !strings.EqualFold(settings["haveKerberos"], "false") {
 			found = append(found, login.Keytab{File: absolute(file), Principal: settings["kerberosPrincipal"], Origin: "kerberosKeytabFilePath of " + side.name,
 				Conf: absolute(cmp.Or(settings["kerberosConfFilePath"], nested[0][krb5Key], nested[1][krb5Key])), Hint: otherCredentials})

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -38,7 +38,7 @@ func locationsOfSide(side job.Side, traits plugins.Traits) []hadoop.Location {
 	if json.Unmarshal(side.Config, &settings) != nil {
 		settings.HadoopConfig = nil // the plugin says what is wrong with it
 	}
-	found := locationsIn(side.Config, hadoopconfig.Flatten(settings.HadoopConfig))
+	found := locationsIn(side.Config, jobsetting.FlattenHadoopConfig(settings.HadoopConfig))
 	if traits.Services == nil {
 		return found
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -117,11 +117,11 @@ func selectInOneSchema[T any](items []T, matches func(name string) bool, name fu
 }
 
 func matcherOf(pattern string) (func(name string) bool, error) {
-	if namepattern.IsRegexp(pattern) {
-		expression, err := namepattern.Compile(pattern)
+	if naming.IsRegexp(pattern) {
+		expression, err := naming.CompileRegexp(pattern)
 		return expression.MatchString, err
 	}
-	names, err := namepattern.Expand(strings.ToLower(pattern))
+	names, err := naming.ExpandRanges(strings.ToLower(pattern))
 	slices.Sort(names)
 	return func(name string) bool {
 		_, found := slices.BinarySearch(names, strings.ToLower(name))

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/internal/cdc/history"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/snakecase"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/internal/transform"
 )
 
@@ -79,14 +79,14 @@ func (b *Builder) setSnakeCase() error {
 		return nil
 	}
 	b.transformOf("").snakeCase = true
-	b.Key, b.Partition, b.DeletedColumn = slices.Clone(b.Key), slices.Clone(b.Partition), snakecase.Of(b.DeletedColumn)
+	b.Key, b.Partition, b.DeletedColumn = slices.Clone(b.Key), slices.Clone(b.Partition), spelling.SnakeCase(b.DeletedColumn)
 	for i, name := range b.Key {
-		b.Key[i] = snakecase.Of(name)
+		b.Key[i] = spelling.SnakeCase(name)
 	}
 	for i, entry := range b.Partition {
 		name, _, _ := strings.Cut(entry, "=")
 		if !strings.ContainsAny(name, "(${") { // day(created) or a variable
-			b.Partition[i] = snakecase.Of(name) + entry[len(name):]
+			b.Partition[i] = spelling.SnakeCase(name) + entry[len(name):]
 		}
 	}
 	return nil
@@ -95,7 +95,7 @@ func (b *Builder) setSnakeCase() error {
 // Spelled returns a name as the target gets it.
 func (b *Builder) Spelled(name string) string {
 	if b.SnakeCase {
-		return snakecase.Of(name)
+		return spelling.SnakeCase(name)
 	}
 	return name
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/builtjob"
 	"github.com/weft-hadoop/weft/client/internal/connect"
 	"github.com/weft-hadoop/weft/client/internal/operation"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -96,6 +96,6 @@ func (o Options) Reversed() Options {
 	return Options{Source: o.Target, Target: o.Source, Mode: plugins.LoadSync, By: []string{"log"}, With: with, DataOnly: o.DataOnly, Params: o.Params,
 		Tables: o.Tables, Exclude: o.Exclude, Schemas: o.Schemas, Reader: ofConnection(o.Writer), Writer: ofConnection(o.Reader),
 		Setting: slices.DeleteFunc(slices.Clone(o.Setting), func(setting string) bool {
-			return !strings.HasPrefix(setting, "timezone=") && !strings.HasPrefix(setting, sessionzone.Key+"=")
+			return !strings.HasPrefix(setting, "timezone=") && !strings.HasPrefix(setting, jobsetting.SessionZoneKey+"=")
 		})}
 }

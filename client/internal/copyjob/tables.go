@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
@@ -22,7 +22,7 @@ func Patterns(lists []string) (entries []string) {
 			parts = strings.Split(list, ",")
 		}
 		for _, entry := range parts {
-			if entry = strings.TrimSpace(entry); entry != job.MatchAll && !namepattern.IsRegexp(entry) {
+			if entry = strings.TrimSpace(entry); entry != job.MatchAll && !naming.IsRegexp(entry) {
 				entry = strings.ReplaceAll(entry, "*", ".*")
 			}
 			entries = append(entries, entry)
@@ -33,16 +33,16 @@ func Patterns(lists []string) (entries []string) {
 
 // IsPattern reports whether a list of tables may select several.
 func IsPattern(list string) bool {
-	return strings.ContainsAny(list, ",*[") || namepattern.IsRegexp(list)
+	return strings.ContainsAny(list, ",*[") || naming.IsRegexp(list)
 }
 
 // selects reports whether a pattern or a range matches the name of a table.
 func selects(entry, table string) bool {
-	if namepattern.IsRegexp(entry) {
-		pattern, err := namepattern.Compile(entry)
+	if naming.IsRegexp(entry) {
+		pattern, err := naming.CompileRegexp(entry)
 		return err == nil && pattern.MatchString(table)
 	}
-	names, err := namepattern.Expand(entry)
+	names, err := naming.ExpandRanges(entry)
 	return err == nil && slices.Contains(names, table)
 }
 
@@ -65,7 +65,7 @@ func (b *Builder) setRules() error {
 			r = append(r, jobtext.Member{Key: "schema", Value: b.From.Schema})
 		case len(schemas) == 1:
 			r = append(r, jobtext.Member{Key: "schema", Value: schemas[0]})
-		case len(schemas) > 1 && entries[0] != job.MatchAll && namepattern.IsRegexp(anyOf) && !slices.Contains(schemas, job.MatchAll): // a table need not be in each
+		case len(schemas) > 1 && entries[0] != job.MatchAll && naming.IsRegexp(anyOf) && !slices.Contains(schemas, job.MatchAll): // a table need not be in each
 			r = append(r, jobtext.Member{Key: "schema", Value: anyOf})
 		case len(schemas) > 1:
 			r = append(r, jobtext.Member{Key: "schema", Value: schemas})

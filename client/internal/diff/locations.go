@@ -25,7 +25,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/transform"
@@ -131,7 +131,7 @@ func (d *differ) setSettings() error {
 		return err
 	}
 	for key := range b.JobSetting {
-		if key != "timezone" && key != sessionzone.Key && key != "maxRowBytes" {
+		if key != "timezone" && key != jobsetting.SessionZoneKey && key != "maxRowBytes" {
 			return apierror.Usage("--setting", "weft diff takes timezone, sessionTimezone and maxRowBytes", "%s is a setting of runs", key)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
-	"github.com/weft-hadoop/weft/internal/support/formula"
+	"github.com/weft-hadoop/weft/internal/support/spreadsheet"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -180,7 +180,7 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *Exported, forPeople bool) func
 			record = append(record, &r.Raw)
 		}
 		for _, value := range record {
-			if value != nil && formula.Is([]byte(*value)) {
+			if value != nil && spreadsheet.IsFormula([]byte(*value)) {
 				w.Formulas++
 			}
 		}
@@ -256,7 +256,7 @@ func (w *Exported) Gaps() (clauses []string) {
 func writeInertRecord(out *bufio.Writer, values []*string) error {
 	for i, value := range values {
 		if value != nil {
-			values[i] = new(formula.Escape(*value))
+			values[i] = new(spreadsheet.EscapeFormula(*value))
 		}
 	}
 	return writeRecord(out, values)

@@ -21,8 +21,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/pick"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -175,8 +175,8 @@ func (d *dirtyRun) replayJob(out *Replayed, ofSource bool, stored map[string]str
 	out.Variables = slices.Sorted(maps.Keys(referencedVariables(references)))
 	file := map[string]any{"job": map[string]any{"content": []any{content},
 		"setting": map[string]any{"errorLimit": map[string]any{"record": 0}, "timezone": d.spec.Setting.Zone,
-			sessionzone.Key: pick.If(d.spec.WriterTraits(registry).SetsSessionZone, d.spec.Setting.SessionZone, ""),
-			"readAt":        cmp.Or(d.spec.Setting.ReadAt, d.plan.Created).UTC().Format(time.RFC3339Nano)}}}
+			jobsetting.SessionZoneKey: pick.If(d.spec.WriterTraits(registry).SetsSessionZone, d.spec.Setting.SessionZone, ""),
+			"readAt":                  cmp.Or(d.spec.Setting.ReadAt, d.plan.Created).UTC().Format(time.RFC3339Nano)}}}
 	out.Command = "weft run " + out.Job
 	if d.spec.Dialect == plugins.DialectNative {
 		file["weft"], file["name"] = 1, d.spec.Name+"-replay"

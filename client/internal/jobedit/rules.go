@@ -13,7 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 )
 
 // RuleEditor changes the rules in a text; see client.RuleEditor.
@@ -152,7 +152,7 @@ func (e *RuleEditor) newRule(list []tables.Assigned, like int) jobtext.Pairs {
 		rule[1] = names[0]
 	}
 	if list[0].In != "" {
-		rule = append(rule, "schema", jobtext.Literal(namepattern.Escape(list[0].In)))
+		rule = append(rule, "schema", jobtext.Literal(naming.EscapeRanges(list[0].In)))
 	}
 	for _, key := range []string{"optional", "as", "reader", "writer", "transform"} {
 		if raw := e.Text.Raw(rulePath(like).To(key)); raw != "" {
@@ -165,7 +165,7 @@ func (e *RuleEditor) newRule(list []tables.Assigned, like int) jobtext.Pairs {
 // listRule returns the last rule before end that only names tables of a schema, and that skips or takes them; or -1.
 func (e *RuleEditor) listRule(end int, schema string, skips bool) int {
 	for i, r := range slices.Backward(e.rules[:end]) {
-		isPattern := func(entry string) bool { return entry == job.MatchAll || namepattern.IsRegexp(entry) }
+		isPattern := func(entry string) bool { return entry == job.MatchAll || naming.IsRegexp(entry) }
 		if r.Skip == skips && !r.Optional && !hasSettings(r) && slices.Equal(tables.Schemas(e.rules[i:i+1]), []string{schema}) && !slices.ContainsFunc(r.Match, isPattern) {
 			return i
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 )
 
 // SourceSchema returns the schema that the last rule names plainly.
@@ -26,7 +26,7 @@ func SourceSchema(t *jobtext.Text) string {
 func SelectSchema(t *jobtext.Text, schema string) error {
 	rule := jobtext.Pairs{"match", job.MatchAll}
 	if schema != "" {
-		rule = append(rule, "schema", jobtext.Literal(namepattern.Escape(schema)))
+		rule = append(rule, "schema", jobtext.Literal(naming.EscapeRanges(schema)))
 	}
 	return ReplaceRules(t, rule)
 }

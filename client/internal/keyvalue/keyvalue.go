@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
-	"github.com/weft-hadoop/weft/internal/support/override"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -112,7 +112,7 @@ func (e *Editor) store(to map[string]any, prefix, name string, value any) error 
 	outermost, _, _ := strings.Cut(key, ".")
 	old, exists := to[name]
 	switch {
-	case !exists || jobtext.Format(old, "") == jobtext.Format(value, "") || override.IsHarmless(key):
+	case !exists || jobtext.Format(old, "") == jobtext.Format(value, "") || jobsetting.MayRepeat(key):
 	case e.given[key]:
 		return apierror.Usage(e.Flag, "give it once; one value can be a list in JSON, or conditions that AND joins", "%s is given twice with different values", key)
 	case e.fixed[outermost]:

@@ -1,4 +1,4 @@
-package reference
+package outputkeys
 
 import (
 	"cmp"
@@ -20,6 +20,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/test/repo/reference"
 )
 
 // printedObject is a section of the page.
@@ -80,30 +81,30 @@ var hiddenTypes = map[string][2]string{
 
 // smallOutputs are the objects that have no type of their own.
 var smallOutputs = []string{
-	Row("`weft connections add`, `weft connections remove`", "`name` is the connection."),
-	Row("`weft copy`, and other commands when they save their job to a file", "`job` is the name of the job, `file` is its file, and `password_variables` lists the environment variables from which it reads passwords."),
-	Row("`weft role`, and other commands that print objects for Kubernetes", "`apiVersion`, `kind` and `items`: a List, as kubectl reads it."),
-	Row("`weft schema`", "The JSON Schema of a job file."),
-	Row("`weft sqoop job --create`, `--delete`", "`name` is the saved job."),
-	Row("`weft ui`", "`link` is the address to open, and `port` is the port on which it listens."),
-	Row("`weft users`, when it changes an account", "`name` is the account. For a new token, `token` is its secret."),
+	reference.Row("`weft connections add`, `weft connections remove`", "`name` is the connection."),
+	reference.Row("`weft copy`, and other commands when they save their job to a file", "`job` is the name of the job, `file` is its file, and `password_variables` lists the environment variables from which it reads passwords."),
+	reference.Row("`weft role`, and other commands that print objects for Kubernetes", "`apiVersion`, `kind` and `items`: a List, as kubectl reads it."),
+	reference.Row("`weft schema`", "The JSON Schema of a job file."),
+	reference.Row("`weft sqoop job --create`, `--delete`", "`name` is the saved job."),
+	reference.Row("`weft ui`", "`link` is the address to open, and `port` is the port on which it listens."),
+	reference.Row("`weft users`, when it changes an account", "`name` is the account. For a new token, `token` is its secret."),
 }
 
 // The doc comments of the printed types are the text of this page. So they must make sense to a user.
 func TestReferenceOfOutputKeys(t *testing.T) {
 	w := &keyWriter{sources: &sources{t, map[string][]*ast.GenDecl{}}, headings: map[reflect.Type]string{},
-		page: NewPage("output-keys.md", "Keys of the JSON output", "the JSON tags and the comments of the printed types")}
+		page: reference.NewPage("output-keys.md", "Keys of the JSON output", "the JSON tags and the comments of the printed types")}
 	var contents string
 	for _, o := range printedObjects {
-		contents += "- " + Link(o.title, o.title) + "\n"
+		contents += "- " + reference.Link(o.title, o.title) + "\n"
 		w.headings[o.of] = o.title
 	}
 	w.page.Add("These are the keys that `-o json` prints. They stay, but a later release may add keys and values. "+
-		"An *optional* key is absent if it would be empty, false or 0. [Output](../topics/output.md) shows how to use the keys in a script.", contents+"- "+Link(otherCommands, otherCommands))
+		"An *optional* key is absent if it would be empty, false or 0. [Output](../topics/output.md) shows how to use the keys in a script.", contents+"- "+reference.Link(otherCommands, otherCommands))
 	for _, o := range printedObjects {
 		w.addObject(o)
 	}
-	w.page.Add("## "+otherCommands, Table("command | keys", smallOutputs...))
+	w.page.Add("## "+otherCommands, reference.Table("command | keys", smallOutputs...))
 	w.page.WantCurrent(t)
 }
 
@@ -116,7 +117,7 @@ var (
 
 // It finds the commands that are declared in a file that prints JSON.
 func TestOutputKeysNameEachCommandThatPrintsJSON(t *testing.T) {
-	paths, err := filepath.Glob(filepath.Join(root(t), "client/cli/*.go"))
+	paths, err := filepath.Glob(filepath.Join(reference.Root(t), "client/cli/*.go"))
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no files of client/cli: %v", err)
 	}
@@ -125,7 +126,7 @@ func TestOutputKeysNameEachCommandThatPrintsJSON(t *testing.T) {
 		named += o.title + "\n" + o.intro + "\n"
 	}
 	for _, path := range paths {
-		source := Read(t, "client/cli/"+filepath.Base(path))
+		source := reference.Read(t, "client/cli/"+filepath.Base(path))
 		if strings.HasSuffix(path, "_test.go") || !printsJSON.MatchString(source) {
 			continue
 		}
@@ -140,7 +141,7 @@ func TestOutputKeysNameEachCommandThatPrintsJSON(t *testing.T) {
 // keyWriter gives each type one section, which is named after the first key that has the type.
 type keyWriter struct {
 	*sources
-	page     *Page
+	page     *reference.Page
 	headings map[reflect.Type]string
 	// waiting has the types that have a heading, but no section yet.
 	waiting []reflect.Type
@@ -148,17 +149,17 @@ type keyWriter struct {
 
 func (w *keyWriter) addObject(o printedObject) {
 	if hidden, isHidden := hiddenTypes[o.title]; isHidden {
-		w.page.Add("## "+o.title, o.intro, Table(keyHeader, w.rowsFromSource(module+hidden[0], hidden[1])...))
+		w.page.Add("## "+o.title, o.intro, reference.Table(keyHeader, w.rowsFromSource(module+hidden[0], hidden[1])...))
 		return
 	}
-	w.page.Add("## "+o.title, o.intro, Table(keyHeader, w.rows(o.of, o.title, o.path)...))
+	w.page.Add("## "+o.title, o.intro, reference.Table(keyHeader, w.rows(o.of, o.title, o.path)...))
 	for len(w.waiting) > 0 {
 		next := w.waiting[0]
 		w.waiting = w.waiting[1:]
 		heading := w.headings[next]
 		w.page.Add("### " + heading)
 		if next.Kind() == reflect.Struct {
-			w.page.Add(Table(keyHeader, w.rows(next, heading, strings.Trim(heading, "`")+".")...))
+			w.page.Add(reference.Table(keyHeader, w.rows(next, heading, strings.Trim(heading, "`")+".")...))
 		} else {
 			w.page.Add(w.values(next)...)
 		}
@@ -193,7 +194,7 @@ func (w *keyWriter) rows(of reflect.Type, heading, prefix string) (rows []string
 		if len(slices.Compact(slices.Clone(kinds))) == 1 {
 			kinds = kinds[:1]
 		}
-		rows = append(rows, Row(Code(keys...), strings.Join(kinds, "; "), inWordsOfJSON(g.comment, of)))
+		rows = append(rows, reference.Row(reference.Code(keys...), strings.Join(kinds, "; "), inWordsOfJSON(g.comment, of)))
 	}
 	return rows
 }
@@ -201,14 +202,14 @@ func (w *keyWriter) rows(of reflect.Type, heading, prefix string) (rows []string
 // diagnosticRows has the keys of Diagnostic.MarshalJSON, which are not those of the fields.
 func (w *keyWriter) diagnosticRows(prefix string) []string {
 	return []string{
-		Row("`code`", "string", "The stable code, such as E2104."),
-		Row("`severity`", "string", "error, warning or note."),
-		Row("`file`", "string, optional", "The job file."),
-		Row("`line`, `column`", "number, optional", "The place in the file. Both count from 1."),
-		Row("`key`", "string, optional", "The setting that it is about."),
-		Row("`message`", "string", "What is wrong."),
-		Row("`hint`", "string, optional", "What to do."),
-		Row("`advice`", w.typeText(reflect.TypeFor[plugins.Advice](), prefix+"advice")+", optional", "The remedies of `hint` as data."),
+		reference.Row("`code`", "string", "The stable code, such as E2104."),
+		reference.Row("`severity`", "string", "error, warning or note."),
+		reference.Row("`file`", "string, optional", "The job file."),
+		reference.Row("`line`, `column`", "number, optional", "The place in the file. Both count from 1."),
+		reference.Row("`key`", "string, optional", "The setting that it is about."),
+		reference.Row("`message`", "string", "What is wrong."),
+		reference.Row("`hint`", "string, optional", "What to do."),
+		reference.Row("`advice`", w.typeText(reflect.TypeFor[plugins.Advice](), prefix+"advice")+", optional", "The remedies of `hint` as data."),
 	}
 }
 
@@ -226,7 +227,7 @@ func (w *keyWriter) rowsFromSource(importPath, name string) (rows []string) {
 			w.t.Errorf("%s %s.%s is printed, and has no comment", importPath, name, field.Name)
 		}
 		kind := cmp.Or(map[string]string{"bool": "boolean", "int": "number", "int64": "number", "float64": "number"}[types.ExprString(f.Type)], "string")
-		rows = append(rows, Row(Code(keyOf(field)), kind+optionalMark(field), strings.Replace(markdownOf(oneLine(f.Doc)), field.Name, Code(keyOf(field)), 1)))
+		rows = append(rows, reference.Row(reference.Code(keyOf(field)), kind+optionalMark(field), strings.Replace(markdownOf(oneLine(f.Doc)), field.Name, reference.Code(keyOf(field)), 1)))
 	}
 	return rows
 }
@@ -245,7 +246,7 @@ func (w *keyWriter) embeddedRows(of reflect.Type, heading, prefix string) []stri
 	for _, f := range printedFields(reflect.VisibleFields(of)) {
 		keys = append(keys, keyOf(f))
 	}
-	return []string{Row(Code(keys...), "", "See "+Link(first, first)+".")}
+	return []string{reference.Row(reference.Code(keys...), "", "See "+reference.Link(first, first)+".")}
 }
 
 // groups puts a field without a comment into the group before it, if the comment of that group names the field.
@@ -298,9 +299,9 @@ func (w *keyWriter) typeText(of reflect.Type, path string) string {
 	case kind == reflect.Map:
 		return w.typeText(of.Elem(), path) + " for each " + w.typeText(of.Key(), path)
 	case kind == reflect.Struct:
-		return w.link("object", of, Code(path))
+		return w.link("object", of, reference.Code(path))
 	case kind == reflect.String && of.PkgPath() != "":
-		return w.link("word", of, "Values of "+Code(path))
+		return w.link("word", of, "Values of "+reference.Code(path))
 	case kind == reflect.String:
 		return "string"
 	case kind == reflect.Bool:
@@ -317,7 +318,7 @@ func (w *keyWriter) link(text string, to reflect.Type, heading string) string {
 	if w.headings[to] == "" {
 		w.headings[to], w.waiting = heading, append(w.waiting, to)
 	}
-	return Link(text, w.headings[to])
+	return reference.Link(text, w.headings[to])
 }
 
 var (
@@ -330,7 +331,7 @@ var (
 func inWordsOfJSON(comment string, of reflect.Type) string {
 	return goName.ReplaceAllStringFunc(markdownOf(goNil.ReplaceAllString(comment, "absent")), func(word string) string {
 		if f, isField := of.FieldByName(word); isField && keyOf(f) != "" {
-			return Code(keyOf(f))
+			return reference.Code(keyOf(f))
 		}
 		return word
 	})
@@ -342,6 +343,6 @@ func markdownOf(comment string) string {
 		if strings.HasPrefix(part, "`") {
 			return part
 		}
-		return Escape(part)
+		return reference.Escape(part)
 	})
 }

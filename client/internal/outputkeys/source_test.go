@@ -1,4 +1,4 @@
-package reference
+package outputkeys
 
 import (
 	"go/ast"
@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/weft-hadoop/weft/test/repo/reference"
 )
 
 const module = "github.com/weft-hadoop/weft/"
@@ -24,7 +26,7 @@ func (s *sources) declarations(importPath string) []*ast.GenDecl {
 	if list, isParsed := s.parsed[importPath]; isParsed {
 		return list
 	}
-	paths, err := filepath.Glob(filepath.Join(root(s.t), strings.TrimPrefix(importPath, module), "*.go"))
+	paths, err := filepath.Glob(filepath.Join(reference.Root(s.t), strings.TrimPrefix(importPath, module), "*.go"))
 	if err != nil {
 		s.t.Fatal(err)
 	}

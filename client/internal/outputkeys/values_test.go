@@ -1,4 +1,4 @@
-package reference
+package outputkeys
 
 import (
 	"go/ast"
@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/test/repo/reference"
 )
 
 // values returns the blocks that list the values of a string type. A constant without a comment is only named.
@@ -26,16 +27,16 @@ func (s *sources) values(of reflect.Type) []string {
 		if c.comment == "" {
 			others = append(others, c.value)
 		} else {
-			rows = append(rows, Row(Code(c.value), meaningOf(c)))
+			rows = append(rows, reference.Row(reference.Code(c.value), meaningOf(c)))
 		}
 	}
 	switch {
 	case others == nil:
-		return []string{Table("value | meaning", rows...)}
+		return []string{reference.Table("value | meaning", rows...)}
 	case rows == nil:
-		return []string{"The values are " + Code(others...) + "."}
+		return []string{"The values are " + reference.Code(others...) + "."}
 	}
-	return []string{Table("value | meaning", rows...), "The other values are " + Code(others...) + "."}
+	return []string{reference.Table("value | meaning", rows...), "The other values are " + reference.Code(others...) + "."}
 }
 
 // meaningOf returns the comment of a constant without the name at its start.
@@ -55,14 +56,14 @@ func (s *sources) kindsOfRemedies() []string {
 	var rows, named []string
 	for _, c := range append(s.constants(kind, kind.PkgPath(), ofRemedy), s.remedyVariables(ofRemedy)...) {
 		if c.comment != "" {
-			rows, named = append(rows, Row(Code(c.value), inWordsOfJSON(meaningOf(c), reflect.TypeFor[plugins.Remedy]()))), append(named, c.value)
+			rows, named = append(rows, reference.Row(reference.Code(c.value), inWordsOfJSON(meaningOf(c), reflect.TypeFor[plugins.Remedy]()))), append(named, c.value)
 		}
 	}
 	flags := slices.DeleteFunc(remedy.Flags(), func(flag string) bool { return slices.Contains(named, flag) })
 	slices.Sort(flags)
-	return []string{Table("value | meaning", rows...),
+	return []string{reference.Table("value | meaning", rows...),
 		"Each other kind is the name of a flag, and stands for that flag or for the setting behind it. With a `run` it is a flag of `weft resume`. " +
-			"These kinds are " + Code(flags...) + "."}
+			"These kinds are " + reference.Code(flags...) + "."}
 }
 
 // remedyVariables finds declarations of the form Accept = Remedy{Kind: "accept"}.

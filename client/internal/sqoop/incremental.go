@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -52,7 +52,7 @@ func (t *translation) increment(load *Load, all []plugins.Column, written []colu
 
 // now returns the time of the database in SQL. Rows with that time wait for the next run, because more may get it.
 func (t *translation) now(check column) string {
-	if t.system.plugin == mysql && check.Kind != plugins.KindTimestamp && t.job.Setting[sessionzone.Key] == nil {
+	if t.system.plugin == mysql && check.Kind != plugins.KindTimestamp && t.job.Setting[jobsetting.SessionZoneKey] == nil {
 		return t.inServerZone("CURRENT_TIMESTAMP")
 	}
 	if t.system.plugin == postgresql {

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -43,7 +43,7 @@ var assignedZone = lazyregexp.New(`(?i)time_zone\s*=\s*['"]?([^'",]*)`)
 func (t *translation) zoneOfURL() string {
 	m := assignedZone().FindStringSubmatch(t.urlParameters()["sessionvariables"])
 	if m == nil {
-		return sessionzone.OfServer
+		return jobsetting.ZoneOfServer
 	}
 	if offset := zoneOffset().FindStringSubmatch(m[1]); offset != nil {
 		return fmt.Sprintf("%s%02s:%02s", offset[1], offset[2], offset[3])

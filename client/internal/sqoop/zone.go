@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -102,7 +102,7 @@ func (t *translation) askServerZone(ctx context.Context) error {
 
 // serverZoneSQL returns SQL for the zone that Sqoop's session of MySQL has.
 func (t *translation) serverZoneSQL() string {
-	if zone := t.zoneOfURL(); zone != sessionzone.OfServer {
+	if zone := t.zoneOfURL(); zone != jobsetting.ZoneOfServer {
 		return "'" + zone + "'" // chooseSessionZone has checked it
 	}
 	return "@@global.time_zone"
@@ -119,19 +119,19 @@ func (t *translation) chooseSessionZone(ctx context.Context) error {
 		return nil
 	}
 	zone := t.zoneOfURL()
-	if !sessionzone.IsValid(zone) {
+	if !jobsetting.IsSessionZone(zone) {
 		return refuse("time_zone in sessionVariables of --connect", "write an offset such as %2B08:00, or a name such as Asia/Shanghai", "%q is no known time zone", zone)
 	}
 	if t.UTCSession || t.usesDump() || t.Tool == toolListTables || t.Tool == toolListDatabases {
 		return nil
 	}
 	if t.Tool == toolEval {
-		t.job.Setting[sessionzone.Key] = zone
+		t.job.Setting[jobsetting.SessionZoneKey] = zone
 		return nil
 	}
 	err := t.askServerZone(ctx)
-	if t.serverZone != utc || zone != sessionzone.OfServer {
-		t.job.Setting[sessionzone.Key] = zone
+	if t.serverZone != utc || zone != jobsetting.ZoneOfServer {
+		t.job.Setting[jobsetting.SessionZoneKey] = zone
 	}
 	return err
 }
@@ -171,7 +171,7 @@ func (t *translation) setZone() {
 	}
 	sides := []Side{t.job.Reader}
 	if t.IsExport() || t.job.Direct != nil {
-		t.job.Setting[sessionzone.Key] = t.zone
+		t.job.Setting[jobsetting.SessionZoneKey] = t.zone
 		sides[0] = t.job.Writer
 	}
 	if keys := t.job.MergeKeys; keys != nil {

@@ -21,7 +21,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/sqoop"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 )
 
 // Options describe a command of Sqoop; see client.SqoopOptions.
@@ -171,7 +171,7 @@ func (s *sqoopSite) text(j *sqoop.Job) ([]byte, error) {
 	for _, table := range j.Tables {
 		match := regexp.QuoteMeta(table.Table)
 		if table.IsView { // no regular expression matches a view
-			match = namepattern.Escape(table.Table)
+			match = naming.EscapeRanges(table.Table)
 		}
 		rule := jobtext.Object{{Key: "match", Value: jobtext.Literal(match)}}
 		if table.Schema != "" {

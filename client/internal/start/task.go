@@ -21,7 +21,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/callposition"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -93,8 +93,8 @@ func giveOwnPosition(op *operation.Op, spec *job.Spec, run string) error {
 		return nil
 	}
 	if !spec.Repeats() {
-		reader["positionName"], _ = json.Marshal(callposition.Of(run)) // a text cannot fail
-		spec.Reader.Config, _ = json.Marshal(reader)                   // it was read as JSON
+		reader["positionName"], _ = json.Marshal(jobsetting.CallPosition(run)) // a text cannot fail
+		spec.Reader.Config, _ = json.Marshal(reader)                           // it was read as JSON
 	}
 	return refuseEpochWithoutZone(op, spec, reader["startLocation"])
 }

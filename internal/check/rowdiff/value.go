@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/support/geopoint"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -45,7 +44,7 @@ type normalizer struct {
 	// list, if not nil, does all the work for an array and the list that it has become.
 	list *listNormalizer
 	// parsePoint is nil unless one side has a POINT, and the other a geo_point.
-	parsePoint func([]byte) (geopoint.Point, bool)
+	parsePoint func([]byte) (special.Point, bool)
 }
 
 func newNormalizer(index int, own, other plugins.Column, isTarget bool, zone *time.Location) (n *normalizer, err error) {
@@ -54,10 +53,10 @@ func newNormalizer(index int, own, other plugins.Column, isTarget bool, zone *ti
 	n.dropsDashes = own.IsUUID && other.Kind == plugins.KindString && other.Length == uuidDigits
 	n.addsDashes = isUUID(other) && !(other.IsUUID && own.Length == uuidDigits)
 	n.list = newListNormalizer(own, other, zone)
-	if geopoint.IsBinary(own) && geopoint.IsJSON(other) {
-		n.parsePoint = geopoint.ParseStored
-	} else if geopoint.IsJSON(own) && geopoint.IsBinary(other) {
-		n.parsePoint = geopoint.ParseJSON
+	if special.IsBinaryPoint(own) && special.IsJSONPoint(other) {
+		n.parsePoint = special.ParseStoredPoint
+	} else if special.IsJSONPoint(own) && special.IsBinaryPoint(other) {
+		n.parsePoint = special.ParseJSONPoint
 	}
 	if n.list != nil || n.parsePoint != nil {
 		n.hasRespelled = true

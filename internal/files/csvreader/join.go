@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/infer"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/snakecase"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -68,12 +68,12 @@ func (f *inferred) respell(names []string) []string {
 	missing := map[string]string{}
 	for _, field := range f.Fields {
 		if field != "" && own.places(field) == nil {
-			missing[snakecase.Of(field)] = field
+			missing[spelling.SnakeCase(field)] = field
 		}
 	}
 	names = slices.Clone(names)
 	for i, name := range names {
-		key := snakecase.Of(name)
+		key := spelling.SnakeCase(name)
 		if missing[key] != "" && name != "" && known.places(name) == nil {
 			names[i] = missing[key]
 			delete(missing, key)

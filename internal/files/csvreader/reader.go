@@ -15,7 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/infer"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -51,7 +51,7 @@ var (
 func (c *Config) NewReader(setup plugins.Setup, find fsys.Find, markers filesource.Markers) plugins.Reader {
 	r := &Reader{config: c, setup: setup}
 	r.Reader = filesource.NewReader(filesource.Source{Find: find, Run: setup.Run, Markers: markers,
-		Settings: fsys.Settings{DefaultFS: c.DefaultFS, Hadoop: hadoopconfig.Flatten(c.HadoopConfig)}}, r.newDecoder)
+		Settings: fsys.Settings{DefaultFS: c.DefaultFS, Hadoop: jobsetting.FlattenHadoopConfig(c.HadoopConfig)}}, r.newDecoder)
 	r.setup = r.SplitColumns(setup)
 	r.use(c)
 	return r

@@ -10,14 +10,14 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
-	"github.com/weft-hadoop/weft/internal/support/filecontent"
+	"github.com/weft-hadoop/weft/internal/support/checksum"
 )
 
 // PlainName returns a name or a path without the extension of a compression.
 func PlainName(name string) string { return withoutExtension(name, codecExtensions) }
 
 // ReadContent implements Chooser.
-func (s *Source) ReadContent(ctx context.Context, f File, limit int64) (c filecontent.Content, err error) {
+func (s *Source) ReadContent(ctx context.Context, f File, limit int64) (c checksum.Content, err error) {
 	file, err := s.OpenFile(ctx, f)
 	if err != nil {
 		return c, err
@@ -27,7 +27,7 @@ func (s *Source) ReadContent(ctx context.Context, f File, limit int64) (c fileco
 	if err != nil {
 		return c, err
 	}
-	return filecontent.Read(ctx, text, limit)
+	return checksum.ReadContent(ctx, text, limit)
 }
 
 // unpack returns the bytes of a file without their compression. An archive with several entries stays as it is.

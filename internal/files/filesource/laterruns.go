@@ -4,7 +4,7 @@ import (
 	"context"
 	"encoding/json"
 
-	"github.com/weft-hadoop/weft/internal/support/filecontent"
+	"github.com/weft-hadoop/weft/internal/support/checksum"
 )
 
 // A job reads new files each night. This file has the interfaces by which the engine tells a reader of the earlier nights.
@@ -31,7 +31,7 @@ type Chooser interface {
 	// ReadOnly leaves out all other files.
 	ReadOnly(isChosen func(path string) bool)
 	// ReadContent reads at most limit unpacked bytes of a listed file. Several calls may overlap.
-	ReadContent(ctx context.Context, f File, limit int64) (filecontent.Content, error)
+	ReadContent(ctx context.Context, f File, limit int64) (checksum.Content, error)
 	// IsMissing reports whether nothing is at a location on the server of a listed file.
 	IsMissing(ctx context.Context, location string) (bool, error)
 	// IsOpen reports whether a sender has a listed file open for writing. Only HDFS can tell. Several calls may overlap.

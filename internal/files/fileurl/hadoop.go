@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/support/urlpath"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,7 +24,7 @@ func locate(r plugins.URLRequest) (plugins.Address, error) {
 			return plugins.Address{}, errors.New("a file URL has an absolute path: file:///data/orders.csv")
 		}
 	case scheme == "hdfs", scheme == "viewfs", fsys.IsObjectScheme(scheme):
-		u, err := urlpath.Parse(r.URL, "")
+		u, err := naming.ParseURL(r.URL, "")
 		if err != nil {
 			return plugins.Address{}, err
 		}
@@ -36,7 +36,7 @@ func locate(r plugins.URLRequest) (plugins.Address, error) {
 		}
 		system, path = u.Scheme+"://"+u.Host, "/"+strings.TrimPrefix(u.Path, "/")
 	}
-	path = urlpath.Join(path, r.Path)
+	path = naming.JoinPath(path, r.Path)
 	if r.Writes {
 		return target(system, path, r)
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/format/xlsxfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/syncconfig"
@@ -128,7 +128,7 @@ type WriterConfig struct {
 	Path             string                 `json:"path" level:"required" doc:"The folder that receives the files. It must be outside the folders that the job reads." doc.txtfile:"The folder that receives the files. Without a file system it is local to the process that moves the rows: on YARN, to each node."`
 	FileName         string                 `json:"fileName" doc:"A folder below path, such as pt=1. In DataX jobs it is the beginning of the file names."`
 	WriteMode        string                 `json:"writeMode" weft:"anycase" values:"append,overwrite,nonConflict,sync" also:"insert,truncate" default:"append" doc:"append adds files. overwrite replaces the files that are there. nonConflict refuses a target that is not empty."`
-	Partition        jsonsetting.Strings    `json:"partition" type:"string or list of strings" when:"dialect=native" level:"advanced" doc:"The columns whose values name subfolders, such as city. dt=2026-03-01 names the one subfolder that the run loads. The files lack these columns."`
+	Partition        jobsetting.Strings     `json:"partition" type:"string or list of strings" when:"dialect=native" level:"advanced" doc:"The columns whose values name subfolders, such as city. dt=2026-03-01 names the one subfolder that the run loads. The files lack these columns."`
 	SyncWays         rowsync.RecentSettings `json:"sync" keys:"allowMassDelete,takeOver,replaceOldDay,keepDays,by,compareEvery,onGap" when:"writeMode=sync" level:"advanced" doc:"The settings of writeMode sync. That mode overwrites, but refuses foreign files and a mass delete."`
 	Column           []textfile.ColumnSpec  `json:"column" type:"list of strings or objects" keys:"name,type" doc:"Names and types, matched with the reader's columns by position. Names must differ in more than case. Default: the reader's columns."`
 	FullColumnName   []string               `json:"fullColumnName" level:"advanced" doc:"All columns of the table, in its order. Those that are not in column are NULL."`

@@ -13,7 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -47,7 +47,7 @@ func TestFlinkXWriter(t *testing.T) {
 		t.Errorf("config %+v", c)
 	}
 	want := map[string]string{"dfs.nameservices": "ns1", "dfs.ha.namenodes.ns1": "nn1,nn2", "x": "3", "y": "true"}
-	if diff := cmp.Diff(want, hadoopconfig.Flatten(c.HadoopConfig)); diff != "" {
+	if diff := cmp.Diff(want, jobsetting.FlattenHadoopConfig(c.HadoopConfig)); diff != "" {
 		t.Errorf("hadoopConfig (-want +got):\n%s", diff)
 	}
 }

@@ -1,7 +1,7 @@
 package tablefiles
 
 import (
-	"github.com/weft-hadoop/weft/internal/support/formula"
+	"github.com/weft-hadoop/weft/internal/support/spreadsheet"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,8 +17,8 @@ func (spares formulaEscaper) escape(b *plugins.Batch) {
 		}
 		spare.Reset(v.Kind)
 		for row := range v.Len() {
-			if formula.Is(v.Bytes(row)) {
-				spare.Data = append(spare.Data, formula.Guard...)
+			if spreadsheet.IsFormula(v.Bytes(row)) {
+				spare.Data = append(spare.Data, spreadsheet.FormulaGuard...)
 			}
 			spare.Append(v, row)
 		}
@@ -28,7 +28,7 @@ func (spares formulaEscaper) escape(b *plugins.Batch) {
 
 func hasFormula(v *plugins.Vector) bool {
 	for row := range v.Len() {
-		if formula.Is(v.Bytes(row)) {
+		if spreadsheet.IsFormula(v.Bytes(row)) {
 			return true
 		}
 	}
@@ -38,7 +38,7 @@ func hasFormula(v *plugins.Vector) bool {
 // headerName returns a name as the header has it.
 func (c *WriterConfig) headerName(name string) string {
 	if c.form.escapesFormulas {
-		return formula.Escape(name)
+		return spreadsheet.EscapeFormula(name)
 	}
 	return name
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
-	"github.com/weft-hadoop/weft/internal/support/digits"
+	"github.com/weft-hadoop/weft/internal/support/numeric"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
@@ -71,7 +71,7 @@ func (w *Writer) followEarlierNumbers(ctx context.Context, kept keptFiles, sourc
 		case to.Kind == plugins.KindString:
 			to.Length, to.Sizing = 0, keptSizing(to)
 			target[i] = to
-		case to.Kind == plugins.KindDecimal && digits.Fit(need, to):
+		case to.Kind == plugins.KindDecimal && numeric.Fit(need, to):
 			to.Sizing = own.Sizing
 			target[i] = to
 		default:

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -50,7 +50,7 @@ func (c *ReaderConfig) NewReader(setup plugins.Setup, find fsys.Find, markers fi
 // sourceOf gives access to the files of a place.
 func sourceOf(p *Place, setup plugins.Setup, find fsys.Find) filesource.Source {
 	return filesource.Source{Find: find, Run: setup.Run,
-		Settings: fsys.Settings{DefaultFS: p.DefaultFS, Hadoop: hadoopconfig.Flatten(p.HadoopConfig)}}
+		Settings: fsys.Settings{DefaultFS: p.DefaultFS, Hadoop: jobsetting.FlattenHadoopConfig(p.HadoopConfig)}}
 }
 
 // layout returns how files are saved, without the columns.

@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/parquetfile"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
-	"github.com/weft-hadoop/weft/internal/support/cells"
+	"github.com/weft-hadoop/weft/internal/support/spreadsheet"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -119,7 +119,7 @@ func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.
 			target[i].NameInFiles = name
 		}
 		if w.config.writesWorkbook() {
-			cells.Watch(&target[i])
+			spreadsheet.Watch(&target[i])
 		}
 		converter, err := plugins.NewConverter(column, target[i], w.setup.Zone)
 		if err != nil {

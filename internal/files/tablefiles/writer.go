@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -106,7 +106,7 @@ func (w *Writer) TargetInfo() plugins.TargetInfo {
 func (c *WriterConfig) target(setup plugins.Setup, find fsys.Find) filetarget.Settings {
 	t := filetarget.Settings{
 		Find:         find,
-		Files:        fsys.Settings{DefaultFS: c.DefaultFS, Hadoop: hadoopconfig.Flatten(c.HadoopConfig)},
+		Files:        fsys.Settings{DefaultFS: c.DefaultFS, Hadoop: jobsetting.FlattenHadoopConfig(c.HadoopConfig)},
 		Location:     c.Path,
 		Mode:         c.mode,
 		Sync:         c.sync,

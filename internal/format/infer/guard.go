@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
-	"github.com/weft-hadoop/weft/internal/support/plainfloat"
+	"github.com/weft-hadoop/weft/internal/support/numeric"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -67,7 +67,7 @@ var plainAppenders = map[plugins.Kind]func(v *plugins.Vector, text []byte) bool{
 }
 
 func appendPlainDouble(v *plugins.Vector, text []byte) bool {
-	n, ok := plainfloat.Parse(text)
+	n, ok := numeric.ParsePlain(text)
 	if !ok || isCode(text) || len(text) > exactDigits && !n.SurvivesAsDouble() && !fitsDouble(text) {
 		return false
 	}

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
-	"github.com/weft-hadoop/weft/internal/support/plainfloat"
+	"github.com/weft-hadoop/weft/internal/support/numeric"
 )
 
 // notation is one way to write numbers. The thousands separator is optional in each value.
@@ -125,7 +125,7 @@ const exactDigits = 15
 
 // fitsDouble reports whether the nearest double has all digits of a number.
 func fitsDouble(text []byte) bool {
-	if n, ok := plainfloat.Parse(text); ok && (len(text) <= exactDigits || n.SurvivesAsDouble()) {
+	if n, ok := numeric.ParsePlain(text); ok && (len(text) <= exactDigits || n.SurvivesAsDouble()) {
 		return true
 	}
 	mantissa := text

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/format/byterange"
+	"github.com/weft-hadoop/weft/internal/support/byterange"
 )
 
 // ReaderOptions are settings for reading.

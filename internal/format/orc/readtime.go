@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/support/javazone"
+	"github.com/weft-hadoop/weft/internal/format/javadate"
 )
 
 // timestampReader reads seconds since 2015, and nanoseconds.
@@ -85,8 +85,8 @@ const (
 
 // findOffset finds the offset of the zone at a second, and how long it was valid.
 func (r *timestampReader) findOffset(second int64) {
-	if r.byJava && second < javazone.Begin {
-		r.offset, r.from, r.until = javazone.StandardOffset(r.zone), math.MinInt64, javazone.Begin
+	if r.byJava && second < javadate.ZoneBegin {
+		r.offset, r.from, r.until = javadate.StandardOffset(r.zone), math.MinInt64, javadate.ZoneBegin
 		return
 	}
 	t := time.Unix(second, 0).In(r.zone)
@@ -97,7 +97,7 @@ func (r *timestampReader) findOffset(second int64) {
 		r.from = from.Unix()
 	}
 	if r.byJava {
-		r.from = max(r.from, javazone.Begin)
+		r.from = max(r.from, javadate.ZoneBegin)
 	}
 	if !until.IsZero() {
 		r.until = until.Unix()

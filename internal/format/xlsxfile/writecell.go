@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
-	"github.com/weft-hadoop/weft/internal/support/cells"
+	"github.com/weft-hadoop/weft/internal/support/spreadsheet"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -46,14 +46,14 @@ func checkCells(_ fileformat.TypedOptions, c plugins.Column, v *plugins.Vector, 
 func changeOf(v *plugins.Vector, i int) (change string, after func() []byte) {
 	switch {
 	case v.IsNull(i):
-	case !cells.Holds(v, i):
-		return "written as text, which sums and filters skip: it is " + cells.Misfits(v.Kind), func() []byte { return nil }
+	case !spreadsheet.Holds(v, i):
+		return "written as text, which sums and filters skip: it is " + spreadsheet.Misfits(v.Kind), func() []byte { return nil }
 	case v.Kind == plugins.KindDecimal:
-		if rounded, isRounded := cells.RoundNumber(v.Bytes(i)); isRounded {
+		if rounded, isRounded := spreadsheet.RoundNumber(v.Bytes(i)); isRounded {
 			return "rounded to 15 digits", func() []byte { return rounded }
 		}
 	case v.Kind == plugins.KindDatetime, v.Kind == plugins.KindTimestamp, v.Kind == plugins.KindTime:
-		if micros := cells.RoundTime(v.Ints[i]); micros != v.Ints[i] {
+		if micros := spreadsheet.RoundTime(v.Ints[i]); micros != v.Ints[i] {
 			return "rounded to milliseconds", func() []byte {
 				var rounded plugins.Vector
 				rounded.Reset(v.Kind)
@@ -106,24 +106,24 @@ type cellWriter struct{ text []byte }
 
 func (w *cellWriter) append(dst []byte, v *plugins.Vector, i int) []byte {
 	w.text = plugins.AppendText(w.text[:0], v, i, plugins.AnyScale)
-	if !cells.Holds(v, i) {
+	if !spreadsheet.Holds(v, i) {
 		return appendTextCell(dst, w.text, textStyle)
 	}
 	switch v.Kind {
 	case plugins.KindBool:
 		return fmt.Appendf(dst, ` t="b"><v>%d</v></c>`, min(uint64(v.Ints[i]), 1))
 	case plugins.KindInt64, plugins.KindUint64, plugins.KindDecimal:
-		number, _ := cells.RoundNumber(w.text)
+		number, _ := spreadsheet.RoundNumber(w.text)
 		_, fraction, _ := bytes.Cut(number, []byte("."))
 		return appendNumberCell(dst, number, integerStyle+min(len(fraction), maxScale))
 	case plugins.KindFloat32, plugins.KindFloat64:
 		return appendNumberCell(dst, w.text, generalStyle)
 	case plugins.KindDate:
-		return w.appendDays(dst, float64(v.Ints[i]+cells.UnixEpochDay), dateStyle)
+		return w.appendDays(dst, float64(v.Ints[i]+spreadsheet.UnixEpochDay), dateStyle)
 	case plugins.KindDatetime, plugins.KindTimestamp:
-		return w.appendClock(dst, cells.RoundTime(v.Ints[i])+cells.UnixEpochDay*microsPerDay, datetimeStyle, datetimeMillisStyle)
+		return w.appendClock(dst, spreadsheet.RoundTime(v.Ints[i])+spreadsheet.UnixEpochDay*microsPerDay, datetimeStyle, datetimeMillisStyle)
 	case plugins.KindTime:
-		return w.appendClock(dst, cells.RoundTime(v.Ints[i]), timeStyle, timeMillisStyle)
+		return w.appendClock(dst, spreadsheet.RoundTime(v.Ints[i]), timeStyle, timeMillisStyle)
 	}
 	return appendTextCell(dst, w.text, textStyle)
 }

@@ -1,8 +1,8 @@
 package s3
 
 import (
-	"github.com/weft-hadoop/weft/internal/format/byterange"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/byterange"
 )
 
 // A reader of Parquet or ORC takes turns between the columns, and knows where each of them ends. So each column gets one

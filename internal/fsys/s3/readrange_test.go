@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/format/byterange"
+	"github.com/weft-hadoop/weft/internal/support/byterange"
 )
 
 const rangeBytes, readsOfRange = 400_000, 4

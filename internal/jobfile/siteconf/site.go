@@ -18,7 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/override"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -454,7 +454,7 @@ func (l *loader) define(define string) {
 		l.fail(diag.CodeSiteValue, fmt.Sprintf("-D %s: want section.key=value", define), "")
 	case !known:
 		l.fail(diag.CodeSiteKey, fmt.Sprintf("-D %s: no such setting", key), spelling.DidYouMean(key, l.keys()))
-	case isRepeated && old != value && !override.IsHarmless(key):
+	case isRepeated && old != value && !jobsetting.MayRepeat(key):
 		l.fail(diag.CodeSiteValue, fmt.Sprintf("-D %s is given twice with different values", key), "remove one of them")
 	default:
 		l.defined[key] = value

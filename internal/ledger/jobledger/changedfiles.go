@@ -12,8 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/checksum"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/filecontent"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -271,7 +271,7 @@ func (t *Target) RemoveReplacedRows(ctx context.Context) error {
 }
 
 // recordContent follows the load of a file.
-func (t *Target) recordContent(ctx context.Context, list ledger.LoadedFiles, f ledger.File, content filecontent.Content) error {
+func (t *Target) recordContent(ctx context.Context, list ledger.LoadedFiles, f ledger.File, content checksum.Content) error {
 	old, err := list.RecordOf(ctx, f.Path)
 	if err != nil {
 		return err

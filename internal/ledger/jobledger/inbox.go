@@ -10,7 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/ledger"
-	"github.com/weft-hadoop/weft/internal/support/filecontent"
+	"github.com/weft-hadoop/weft/internal/support/checksum"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
@@ -33,7 +33,7 @@ type inbox struct {
 	listed   *filesource.FileList
 	readers  int
 	spent    int64
-	contents map[ledger.File]filecontent.Content
+	contents map[ledger.File]checksum.Content
 	// later has the files of a second listing; nil before that.
 	later map[ledger.File]bool
 }
@@ -44,10 +44,10 @@ func sourceFileOf(f ledger.File) filesource.File {
 }
 
 // read returns a zero content for a file that is damaged or closed. The reader of the job reports that, if it gets the file.
-func (in *inbox) read(ctx context.Context, f ledger.File, limit int64) (filecontent.Content, error) {
+func (in *inbox) read(ctx context.Context, f ledger.File, limit int64) (checksum.Content, error) {
 	c, err := in.ReadContent(ctx, sourceFileOf(f), limit)
 	if err != nil && plugins.ClassOf(err) != plugins.Transient {
-		return filecontent.Content{}, nil
+		return checksum.Content{}, nil
 	}
 	return c, err
 }
@@ -61,12 +61,12 @@ func (in *inbox) readContents(ctx context.Context, files []ledger.File) error {
 		if filesource.PlainName(f.Path) != f.Path {
 			cost *= packedWeight
 		}
-		limits[i] = filecontent.HeadBytes
+		limits[i] = checksum.HeadBytes
 		if in.spent+cost <= readBudget {
 			limits[i], in.spent = math.MaxInt64, in.spent+cost
 		}
 	}
-	found := make([]filecontent.Content, len(files))
+	found := make([]checksum.Content, len(files))
 	err := parallel.Each(ctx, in.readers, files, func(ctx context.Context, i int, f ledger.File) (err error) {
 		found[i], err = in.read(ctx, f, limits[i])
 		return err
@@ -78,7 +78,7 @@ func (in *inbox) readContents(ctx context.Context, files []ledger.File) error {
 }
 
 // hasContent reports whether a file certainly has a content. It reads the rest of the file if that can decide.
-func (in *inbox) hasContent(ctx context.Context, f ledger.File, c filecontent.Content) (_ bool, err error) {
+func (in *inbox) hasContent(ctx context.Context, f ledger.File, c checksum.Content) (_ bool, err error) {
 	if own := in.contents[f]; c.IsWhole && !own.IsWhole && own.MayEqual(c) {
 		in.contents[f], err = in.read(ctx, f, math.MaxInt64)
 	}

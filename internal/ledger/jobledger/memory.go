@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -23,7 +23,7 @@ var numbersInName = lazyregexp.New(`\d+([-_./:T ]\d+)*`)
 func (o Options) memoryKey() string {
 	var reader struct {
 		Host string
-		Path jsonsetting.Strings
+		Path jobsetting.Strings
 	}
 	_ = json.Unmarshal(o.Spec.Reader.Config, &reader) // a reader without these settings has no folder
 	folder := ""

@@ -9,8 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/checksum"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/filecontent"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -34,7 +34,7 @@ func fileOf(f filesource.File) ledger.File {
 // ChooseNewFiles finds the files of a listing that the run must read. Outside of a run Options.Root is zero, and the ledger
 // then stays as it is.
 func ChooseNewFiles(ctx context.Context, o Options, source filesource.Chooser, listed *filesource.FileList) (chosen *job.NewFiles, warnings []plugins.Finding, _ error) {
-	in := &inbox{Chooser: source, listed: listed, readers: min(max(o.Spec.Setting.Channel, 1), maxReaders), contents: map[ledger.File]filecontent.Content{}}
+	in := &inbox{Chooser: source, listed: listed, readers: min(max(o.Spec.Setting.Channel, 1), maxReaders), contents: map[ledger.File]checksum.Content{}}
 	err := With(ctx, o, func(t *Target) error {
 		replacesPart, err := t.replacesPartOfInbox()
 		if err != nil {
@@ -156,7 +156,7 @@ func (c *fileChoice) choose(ctx context.Context) (err error) {
 		}
 	}
 	paths := filesource.FileSet{}
-	c.plan.Contents = map[string]filecontent.Content{}
+	c.plan.Contents = map[string]checksum.Content{}
 	for _, f := range slices.Concat(c.unknown, c.again) {
 		paths.Add(f.Path)
 		if content := c.inbox.contents[f]; content.Head != "" {

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/filecontent"
+	"github.com/weft-hadoop/weft/internal/support/checksum"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -238,7 +238,7 @@ func (c *fileChoice) skipAs(ctx context.Context, f ledger.File, twin twinFile) e
 // compareNewFiles looks for twins among the new files. It leaves out the second of two that have the same name. The next
 // run finds its twin among the loaded files.
 func (c *fileChoice) compareNewFiles(ctx context.Context) error {
-	last := map[filecontent.Content]string{}
+	last := map[checksum.Content]string{}
 	return c.takeOut(ctx, &c.unknown, func(_ context.Context, f ledger.File) (bool, error) {
 		content := c.inbox.contents[f]
 		twin := last[content]

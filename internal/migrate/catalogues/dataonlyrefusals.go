@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlmigrate"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -32,7 +32,7 @@ func (d *DataOnly) Refusals() (list []*plugins.Error) {
 func excluding(tables []string) remedy.Remedy {
 	var entries []string
 	for _, name := range tables {
-		entries = append(entries, namepattern.Escape(name))
+		entries = append(entries, naming.EscapeRanges(name))
 	}
 	return remedy.Exclude.To(strings.Join(entries, ","))
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -40,11 +40,11 @@ func (s *movedSchema) findUnselected(rules []job.Rule, schema, prefix string) (l
 func isExcluded(rules []job.Rule, table string) bool {
 	isTable := func(name string) bool { return strings.EqualFold(name, table) }
 	matches := func(entry string) bool {
-		if namepattern.IsRegexp(entry) {
-			pattern, err := namepattern.Compile(entry)
+		if naming.IsRegexp(entry) {
+			pattern, err := naming.CompileRegexp(entry)
 			return isTable(entry) || err == nil && pattern.MatchString(table)
 		}
-		names, _ := namepattern.Expand(entry) // the list of tables has refused a wrong entry
+		names, _ := naming.ExpandRanges(entry) // the list of tables has refused a wrong entry
 		return isTable(entry) || entry == job.MatchAll || slices.ContainsFunc(names, isTable)
 	}
 	return slices.ContainsFunc(rules, func(rule job.Rule) bool { return rule.Skip && slices.ContainsFunc(rule.Match, matches) })

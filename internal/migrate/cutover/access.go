@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -77,7 +77,7 @@ func (c *cutover) checkHiddenTables(ctx context.Context) error {
 
 // searchedSchemas returns the schemas of the source in which the job selects tables that it does not name.
 func (m *mirror) searchedSchemas() (schemas []string) {
-	isPattern := func(entry string) bool { return entry == job.MatchAll || namepattern.IsRegexp(entry) }
+	isPattern := func(entry string) bool { return entry == job.MatchAll || naming.IsRegexp(entry) }
 	for i, rule := range m.spec.Rules {
 		if rule.Skip || !slices.ContainsFunc(rule.Match, isPattern) {
 			continue

@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -110,7 +110,7 @@ func (c *cutover) checkUnselected(ctx context.Context, list []catalogues.Unselec
 func entriesOf(tables []string) string {
 	var entries []string
 	for _, name := range tables {
-		entries = append(entries, namepattern.Escape(name))
+		entries = append(entries, naming.EscapeRanges(name))
 	}
 	return strings.Join(entries, ",")
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
@@ -40,7 +40,7 @@ func (l Loss) Refusal() *plugins.Error {
 	hint := remedy.Hint("to delete them, run it once with %s", remedy.AllowMassDelete)
 	if l.Table != "" {
 		hint = remedy.Hint("to keep the table as it is, such as a history of migrations, add %s. To delete such rows in all other tables, run it once with %s",
-			remedy.Exclude.To(namepattern.Escape(l.Table)), remedy.AllowMassDelete)
+			remedy.Exclude.To(naming.EscapeRanges(l.Table)), remedy.AllowMassDelete)
 	}
 	cause := fmt.Sprintf("taking over table %s would delete %s that only the target has", l.target, phrase.Plural(int(l.Count), "row"))
 	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Err: errors.New(cause)}).WithAdvice(hint)

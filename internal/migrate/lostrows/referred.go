@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
@@ -33,7 +33,7 @@ type Referred struct {
 func (r Referred) Refusal() *plugins.Error {
 	hint := remedy.Hint("delete the rows of %s that refer to them in the target, and add them again after the move, with the ids of the source", r.Child)
 	if r.Table != "" {
-		hint = remedy.Hint("%s. To keep table %s as it is, add %s", hint, r.target, remedy.Exclude.To(namepattern.Escape(r.Table)))
+		hint = remedy.Hint("%s. To keep table %s as it is, add %s", hint, r.target, remedy.Exclude.To(naming.EscapeRanges(r.Table)))
 	}
 	cause := fmt.Errorf("table %s stays as it is, but refers to %s that taking over table %s would %s",
 		r.Child, phrase.Plural(int(r.Count), "row"), r.target, pick.If(r.Deletes, "change or delete", "change"))

@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -184,10 +184,10 @@ func (s *scope) targetSchemas() map[string]string {
 // matches reports whether a rule of the job selects a schema.
 func (s *scope) matches(schema string) bool {
 	return slices.ContainsFunc(s.patterns, func(entry string) bool {
-		if !namepattern.IsRegexp(entry) || entry == job.MatchAll {
+		if !naming.IsRegexp(entry) || entry == job.MatchAll {
 			return entry == job.MatchAll || entry == schema
 		}
-		pattern, err := namepattern.Compile(entry)
+		pattern, err := naming.CompileRegexp(entry)
 		return err == nil && pattern.MatchString(schema)
 	})
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -77,8 +77,8 @@ func Assign(rules []job.Rule, listed map[string][]plugins.Table) (all []Assigned
 
 // Entry returns the entry of "match" that selects this table and no other, whatever its name looks like.
 func Entry(t plugins.Table) string {
-	if !t.IsView && (t.Name == job.MatchAll || namepattern.IsRegexp(t.Name)) {
+	if !t.IsView && (t.Name == job.MatchAll || naming.IsRegexp(t.Name)) {
 		return "(" + regexp.QuoteMeta(t.Name) + "){1}"
 	}
-	return namepattern.Escape(t.Name)
+	return naming.EscapeRanges(t.Name)
 }

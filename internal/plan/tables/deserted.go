@@ -7,7 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -84,9 +84,9 @@ func keptSchemas(ctx context.Context, o Options, rule int) (names []string, err 
 
 // matchesInAnyCase reports whether an entry of a rule may select a schema, whose name the target may have folded.
 func matchesInAnyCase(entry, schema string) bool {
-	if entry == job.MatchAll || !namepattern.IsRegexp(entry) {
+	if entry == job.MatchAll || !naming.IsRegexp(entry) {
 		return entry == job.MatchAll || strings.EqualFold(entry, schema)
 	}
-	pattern, err := namepattern.Compile("(?i)" + entry)
+	pattern, err := naming.CompileRegexp("(?i)" + entry)
 	return err == nil && pattern.MatchString(schema)
 }

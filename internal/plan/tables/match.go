@@ -9,7 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/internal/transform"
@@ -70,7 +70,7 @@ func (c *catalogue) schema(name string) (*schema, error) {
 // schemasOf returns the schemas of a rule. isOpen says that a pattern has selected some.
 func (c *catalogue) schemasOf(index int, rule job.Rule) (names []string, isOpen bool, err error) {
 	for _, entry := range rule.Schemas {
-		if entry != job.MatchAll && !namepattern.IsRegexp(entry) {
+		if entry != job.MatchAll && !naming.IsRegexp(entry) {
 			names = append(names, entry)
 			continue
 		}
@@ -167,7 +167,7 @@ func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err e
 		return nil, err
 	}
 	mayMiss, isFound := rule.Skip || rule.Optional, map[string]bool{}
-	namesTables := !slices.ContainsFunc(rule.Match, func(entry string) bool { return entry == job.MatchAll || namepattern.IsRegexp(entry) })
+	namesTables := !slices.ContainsFunc(rule.Match, func(entry string) bool { return entry == job.MatchAll || naming.IsRegexp(entry) })
 	for i, name := range schemas {
 		s, err := c.schema(name)
 		if err != nil {
@@ -191,7 +191,7 @@ func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err e
 				return nil, ofMissingTable(emptySourceError(name, missing, s.hint(missing, rule, c.front)), missing)
 			case missing != "" && !mayMiss:
 				return nil, ofMissingTable(refusal(s.hint(missing, rule, c.front), "%s: no table matches %q", where, missing), missing)
-			case missing == entry && !rule.Optional && !namepattern.IsRegexp(entry): // a misspelled name lets its table through
+			case missing == entry && !rule.Optional && !naming.IsRegexp(entry): // a misspelled name lets its table through
 				c.log.Warn(fmt.Sprintf("%s skips %q, but there is no such table", where, entry), "subject", "tables", "hint", s.hint(entry, rule, c.front))
 			}
 			free, earlier := c.own(found, owner{index, rule.Skip, namesTables})
@@ -215,7 +215,7 @@ func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err e
 // A command gives its shared flags to each rule.
 func (c *catalogue) waitsForTables(rule job.Rule, entry string, earlier owner) bool {
 	onlySelects := rule.As == "" && len(rule.Reader)+len(rule.Writer) == 0 && (len(rule.Transforms) == 0 || !c.front.HasFile())
-	return namepattern.IsRegexp(entry) && !rule.Skip && !earlier.skips && earlier.namesTables && onlySelects
+	return naming.IsRegexp(entry) && !rule.Skip && !earlier.skips && earlier.namesTables && onlySelects
 }
 
 // ofMissingTable adds to an error, as data, the name or the pattern for which the source has no table.
@@ -259,10 +259,10 @@ func (s *schema) find(entry string) (found []plugins.Table, missing string, err 
 	if found = s.named(entry); len(found) > 0 && entry != job.MatchAll {
 		return found, "", nil
 	}
-	if entry == job.MatchAll || namepattern.IsRegexp(entry) {
+	if entry == job.MatchAll || naming.IsRegexp(entry) {
 		return s.matching(entry)
 	}
-	names, err := namepattern.Expand(entry)
+	names, err := naming.ExpandRanges(entry)
 	for _, name := range names {
 		tables := s.named(name)
 		if len(tables) == 0 {
@@ -288,7 +288,7 @@ func (s *schema) matching(entry string) (found []plugins.Table, missing string, 
 	if entry == job.MatchAll {
 		expression = ".*"
 	}
-	pattern, err := namepattern.Compile(expression)
+	pattern, err := naming.CompileRegexp(expression)
 	if err != nil {
 		return nil, "", err
 	}
@@ -316,7 +316,7 @@ func (s *schema) hint(entry string, rule job.Rule, front remedy.FrontEnd) plugin
 	switch similar := spelling.DidYouMean(entry, names); {
 	case len(names) == 0:
 		return remedy.Hint("for files, check the folder. In a database, the account sees no table there: check the schema and the privileges%s", optional)
-	case namepattern.IsRegexp(entry) || entry == job.MatchAll:
+	case naming.IsRegexp(entry) || entry == job.MatchAll:
 		return remedy.Hint("a pattern matches whole names in their own case, and no views%s", optional)
 	case strings.ContainsAny(entry, "*%"):
 		return remedy.Hint("a pattern is a regular expression: write %q", strings.NewReplacer("*", ".*", "%", ".*").Replace(entry))

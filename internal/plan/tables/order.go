@@ -6,7 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/sweep"
+	"github.com/weft-hadoop/weft/internal/support/parallel"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -23,7 +23,7 @@ func FindOrder(ctx context.Context, o Options, list []job.Table) (Order, error) 
 	if len(list) < 2 {
 		return Order{}, nil
 	}
-	ctx = sweep.Over(ctx, len(list))
+	ctx = parallel.Sweep(ctx, len(list))
 	places, named := map[string][]int{}, make([][]string, len(list))
 	own := make([]string, len(list))
 	for i, t := range list {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -265,7 +265,7 @@ func (s *vanishedSearch) ruleOf(t plugins.Table) (int, error) {
 // hasSchema reports whether a rule applies to the schema that the server knows by this name.
 func (s *vanishedSearch) hasSchema(rule job.Rule, name string) (bool, error) {
 	for _, entry := range Schemas([]job.Rule{rule}) {
-		if entry == job.MatchAll || namepattern.IsRegexp(entry) {
+		if entry == job.MatchAll || naming.IsRegexp(entry) {
 			found, _, err := (&schema{tables: []plugins.Table{{Name: name}}}).matching(entry)
 			if len(found) > 0 || err != nil {
 				return err == nil, err

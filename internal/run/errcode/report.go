@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
-	"github.com/weft-hadoop/weft/internal/support/textwidth"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -105,7 +105,7 @@ func writeDiagnostic(b *strings.Builder, d diag.Diagnostic) {
 func cells(line string, from, to int) (n int) {
 	for i, r := range []rune(line) {
 		if i >= from && i < to {
-			n += textwidth.OfRune(r)
+			n += spelling.RuneWidth(r)
 		}
 	}
 	return n

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/support/callposition"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
@@ -79,7 +79,7 @@ type AppendedFiles struct {
 func (s *Spec) HasPositionOfCall() bool {
 	var reader struct{ PositionName string }
 	_ = json.Unmarshal(s.Reader.Config, &reader) // no plugin can be made from invalid JSON
-	return s.FrontEnd() == remedy.Sqoop || callposition.Is(reader.PositionName)
+	return s.FrontEnd() == remedy.Sqoop || jobsetting.IsCallPosition(reader.PositionName)
 }
 
 // LoadSettings returns the settings that decide which rows a run reads, and those that decide what it writes. Neither has

@@ -3,7 +3,7 @@ package job
 import (
 	"fmt"
 
-	"github.com/weft-hadoop/weft/internal/support/digits"
+	"github.com/weft-hadoop/weft/internal/support/numeric"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -27,5 +27,5 @@ func (m *Misfit) Error() string {
 	if m.Cells != nil {
 		return fmt.Sprintf("the cells of the columns %q hold some values of the source only as text", m.Cells)
 	}
-	return fmt.Sprintf("column %q needs a wider type, because the source has %s", m.Column, digits.Describe(m.Digits))
+	return fmt.Sprintf("column %q needs a wider type, because the source has %s", m.Column, numeric.DescribeDigits(m.Digits))
 }

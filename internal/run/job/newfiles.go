@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
-	"github.com/weft-hadoop/weft/internal/support/filecontent"
+	"github.com/weft-hadoop/weft/internal/support/checksum"
 )
 
 // The values of Setting.LoadedFiles.
@@ -123,7 +123,7 @@ type NewFiles struct {
 	// JoinsByName gives the reader the setting missingColumns, because the files differ in their columns.
 	JoinsByName bool `json:"joins_by_name,omitempty"`
 	// Contents has the content of each new file, by a digest of its path, size and time.
-	Contents map[string]filecontent.Content `json:"contents,omitempty"`
+	Contents map[string]checksum.Content `json:"contents,omitempty"`
 	// Replaced has the rows that the run removes, by the path of their changed file. Seen counts here too.
 	Replaced map[string]FileRows `json:"replaced,omitempty"`
 	// SecondCopies are the new files of an append that have the content and the dates of another one. A stored plan lacks them.

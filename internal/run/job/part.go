@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -27,7 +27,7 @@ func (s *Spec) AddPartSteps(place plugins.PartPlace) {
 
 // partSteps returns one step, or none.
 func partSteps(writer Side, edits Edits, place plugins.PartPlace) []Transform {
-	var settings struct{ Partition jsonsetting.Strings }
+	var settings struct{ Partition jobsetting.Strings }
 	edited, err := writer.edited(edits)
 	if err != nil || json.Unmarshal(edited.JSON(), &settings) != nil {
 		return nil

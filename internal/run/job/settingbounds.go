@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -53,8 +53,8 @@ func (s *Setting) Problems() []SettingProblem {
 	} else if _, err := time.LoadLocation(s.Zone); err != nil {
 		list = append(list, SettingProblem{"timezone", fmt.Sprintf("time zone %q is not known: write a name such as Asia/Shanghai", s.Zone)})
 	}
-	if !sessionzone.IsValid(s.SessionZone) {
-		list = append(list, SettingProblem{sessionzone.Key,
+	if !jobsetting.IsSessionZone(s.SessionZone) {
+		list = append(list, SettingProblem{jobsetting.SessionZoneKey,
 			fmt.Sprintf("time zone %q is not known: write server, an offset such as +08:00, or a name such as Asia/Shanghai", s.SessionZone)})
 	}
 	for _, acl := range [][2]string{{"yarn.viewAcl", s.YARN.ViewACL}, {"yarn.modifyAcl", s.YARN.ModifyACL}} {

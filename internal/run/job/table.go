@@ -18,7 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/support/question"
-	"github.com/weft-hadoop/weft/internal/support/snakecase"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -237,7 +237,7 @@ func (s *Spec) NewTable(registry *plugins.Registry, rule int, name string, sourc
 		t.Reader, err = s.SelectSource(registry, reader, sources, as)
 	}
 	if r.As == "" && transform.Steps(r.Transforms).HasSnakeCase() {
-		as.Name = snakecase.Of(as.Name)
+		as.Name = spelling.SnakeCase(as.Name)
 	}
 	var writer *jsontree.Node
 	if err == nil {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -24,14 +24,14 @@ type Config struct {
 	WriteMode       string                 `json:"writeMode" weft:"anycase" values:"insert,update,replace" also:"append,upsert,insert into,replace into,on duplicate key update,update(*),update (*)" default:"insert" doc:"What happens to a row whose key exists. With insert it is dirty. update (upsert) changes the columns that the job writes. replace also resets the others to their defaults. Both need a unique key whose columns the job writes."`
 	Mode            string                 `json:"mode" values:"direct,staging,sync" also:"insert,append,update,upsert,replace,INSERT,APPEND,UPDATE,UPSERT,REPLACE,insert into,replace into,on duplicate key update" doc:"staging writes the rows into a new table, which replaces the rows of the target in one step at the end. sync writes only the rows that differ, and deletes those that the source lacks. ChunJun puts the value of writeMode here."`
 	UpdateKey       json.RawMessage        `json:"updateKey" level:"advanced" type:"string or object or list of strings" doc:"The columns of the unique key by which update and replace find rows; also as FlinkX's {\"key\": [...]}. Default: the first unique key whose columns the job writes, the primary key before others. A created table gets it as its primary key." doc.mysql:"The primary key of a table that is created for update or replace. In an existing table the server finds rows by every unique key. With update in a native job, a row is dirty if the row that it finds differs in this key."`
-	UniqueKey       jsonsetting.Strings    `json:"uniqueKey" level:"old" type:"string or list of strings" doc:"ChunJun's name for updateKey."`
+	UniqueKey       jobsetting.Strings     `json:"uniqueKey" level:"old" type:"string or list of strings" doc:"ChunJun's name for updateKey."`
 	AllReplace      *bool                  `json:"allReplace" level:"advanced" default:"true" doc:"With false, update keeps the old value for a NULL. That is the default in jobs with ChunJun's uniqueKey, or with mode in place of writeMode."`
 	SkipExisting    bool                   `json:"skipExisting" level:"advanced" doc:"With insert, leaves out each row whose primary key or unique key the table has, and counts it as filtered."`
 	KeepSnapshots   bool                   `json:"keepSnapshots" level:"hidden" level.mysql:"advanced" level.postgresql:"advanced" doc:"Replaces rows by DELETE and INSERT, and not by a swap of tables. That is slower, but a reader with an older snapshot never finds the table empty."`
-	Partition       jsonsetting.Strings    `json:"partition" type:"string or list of strings" when:"dialect=native" doc:"The part of the table that the run loads, such as dt=2026-03-01. Each row gets these values, and a replacement or a sync changes only the rows that have them."`
+	Partition       jobsetting.Strings     `json:"partition" type:"string or list of strings" when:"dialect=native" doc:"The part of the table that the run loads, such as dt=2026-03-01. Each row gets these values, and a replacement or a sync changes only the rows that have them."`
 	PreSQL          Statements             `json:"preSql" type:"string or list of strings" doc:"Statements that run once, before the first row. @table stands for the table. weft does not split a string at a semicolon."`
 	PostSQL         Statements             `json:"postSql" type:"string or list of strings" doc:"Statements that run once, after the last row. They have the form of preSql."`
-	Session         jsonsetting.Strings    `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
+	Session         jobsetting.Strings     `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
 	BatchSize       int                    `json:"batchSize" level:"advanced" range:"1,200000" doc:"The most rows of one statement." doc.oracle:"The most rows of one array bind. At most 10,000 are used."`
 	EmptyAsNull     *bool                  `json:"emptyAsNull" level:"advanced" doc:"Strings that are empty or only spaces become NULL in columns of numbers, dates and times. Otherwise their rows are dirty. It is true in FlinkX and DataX jobs."`
 	Round           bool                   `json:"round" level:"hidden" doc:"For weft sqoop --round: values are fitted to their columns as in a job of DataX."`
@@ -334,8 +334,8 @@ func parseUpdateKey(text json.RawMessage) ([]string, error) {
 	switch {
 	case len(text) == 0 || string(text) == "null":
 		return nil, nil
-	case jsonsetting.FirstByte(text) == '"':
-		var one jsonsetting.Strings
+	case jobsetting.FirstByte(text) == '"':
+		var one jobsetting.Strings
 		err := one.UnmarshalJSON(text)
 		return one, err
 	case json.Unmarshal(text, &list) == nil:

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,10 +17,10 @@ type Columns []ColumnSpec
 
 // ColumnSpec is one entry of Columns.
 type ColumnSpec struct {
-	Name   string            `json:"name" doc:"The name of the column."`
-	Type   string            `json:"type" doc:"The Hive or MySQL type of a constant. Other columns have the type of the source."`
-	Value  *jsonsetting.Text `json:"value" type:"string or number or boolean" doc:"Makes the column a constant."`
-	Format string            `json:"format" level:"old" doc:"FlinkX's date pattern. weft does not apply it."`
+	Name   string           `json:"name" doc:"The name of the column."`
+	Type   string           `json:"type" doc:"The Hive or MySQL type of a constant. Other columns have the type of the source."`
+	Value  *jobsetting.Text `json:"value" type:"string or number or boolean" doc:"Makes the column a constant."`
+	Format string           `json:"format" level:"old" doc:"FlinkX's date pattern. weft does not apply it."`
 }
 
 // All reports whether every column of the table is wanted.
@@ -58,7 +58,7 @@ func (c Columns) Entries(syntax sqltext.Syntax) Columns {
 // (index, isPart, comment and the like) are accepted and have no effect.
 func (c *Columns) UnmarshalJSON(data []byte) error {
 	*c = nil
-	switch jsonsetting.FirstByte(data) {
+	switch jobsetting.FirstByte(data) {
 	case '"':
 		var one string
 		if err := json.Unmarshal(data, &one); err != nil {
@@ -90,7 +90,7 @@ func (c *Columns) UnmarshalJSON(data []byte) error {
 
 func parseColumn(item json.RawMessage) (ColumnSpec, error) {
 	var spec ColumnSpec
-	switch jsonsetting.FirstByte(item) {
+	switch jobsetting.FirstByte(item) {
 	case '"':
 		return spec, json.Unmarshal(item, &spec.Name)
 	case '{':

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -152,7 +152,7 @@ func (r resolver) shortForm() Connection {
 	connection := Connection{JdbcURL: r.URL, Table: r.Table}
 	if len(connection.JdbcURL) == 0 && r.Host != "" {
 		port := strconv.Itoa(cmp.Or(r.Port, r.system.Port))
-		connection.JdbcURL = jsonsetting.Strings{r.system.Name + "://" + net.JoinHostPort(r.Host, port) + "/"}
+		connection.JdbcURL = jobsetting.Strings{r.system.Name + "://" + net.JoinHostPort(r.Host, port) + "/"}
 	}
 	return connection
 }

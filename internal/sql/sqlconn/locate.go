@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
-	"github.com/weft-hadoop/weft/internal/support/urlpath"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -47,8 +47,8 @@ func (s System) locate(f URLForm, r plugins.URLRequest) (a plugins.Address, err 
 	if err != nil {
 		return a, err
 	}
-	path = urlpath.Join(path, r.Path)
-	names, err := urlpath.Names(path)
+	path = naming.JoinPath(path, r.Path)
+	names, err := naming.NamesInPath(path)
 	if err != nil {
 		return a, err
 	}
@@ -90,7 +90,7 @@ func (f URLForm) cutTable(text string) (server, user, path string, err error) {
 	if strings.Contains(base, ";") || f.isOpaque(base) {
 		return text, "", "", nil
 	}
-	u, err := urlpath.Parse(base, "")
+	u, err := naming.ParseURL(base, "")
 	if err != nil {
 		return "", "", "", err
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -151,7 +151,7 @@ func TestShortFormBesideConnection(t *testing.T) {
 		s := NewServers()
 		s.Username = "u"
 		var keys struct {
-			JdbcURL jsonsetting.Strings `json:"jdbcUrl"`
+			JdbcURL jobsetting.Strings `json:"jdbcUrl"`
 		}
 		if err := errors.Join(json.Unmarshal([]byte(text), &s), json.Unmarshal([]byte(text), &keys)); err != nil {
 			t.Fatal(err)
@@ -251,7 +251,7 @@ func TestLocal(t *testing.T) {
 	const path = "/data/a:b.db"
 	system := System{Name: "file", Quotes: '"', IsFile: true, ParseURL: func(text string) (Target, error) { return Target{Addresses: []string{text}}, nil }}
 	s := NewServers()
-	s.URL, s.Table, s.TLS.Mode = jsonsetting.Strings{path}, jsonsetting.Strings{"t"}, tlsconfig.VerifyFull
+	s.URL, s.Table, s.TLS.Mode = jobsetting.Strings{path}, jobsetting.Strings{"t"}, tlsconfig.VerifyFull
 	ends, found := s.Endpoints(system, "", "")
 	if len(found) > 0 || len(ends) != 1 {
 		t.Fatalf("%d servers, findings %v", len(ends), found)

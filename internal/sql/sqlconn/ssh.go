@@ -13,18 +13,18 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/remote"
 	"github.com/weft-hadoop/weft/internal/fsys/sftp"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // SSH is the jump host through which all servers of a side are reached. The zero value is none.
 type SSH struct {
-	Host       string              `json:"host" doc:"The jump host, as host or host:port."`
-	Username   string              `json:"username" weft:"alias=user" doc:"The user on the jump host."`
-	Password   plugins.Secret      `json:"password" doc:"The user's password. Write ${env:NAME}, file:/path or ${secret:ALIAS} to keep it out of the job file."`
-	PrivateKey plugins.Secret      `json:"privateKey" doc:"The user's key in OpenSSH or PEM format, usually as file:/path. It travels encrypted with the job. Without a key and a password, weft asks the agent of SSH_AUTH_SOCK."`
-	Passphrase plugins.Secret      `json:"passphrase" doc:"Decrypts the key."`
-	HostKey    jsonsetting.Strings `json:"hostKey" type:"string or list of strings" doc:"The fingerprint of the jump host, SHA256:..., or several. Without it, every machine of the run must have the host in its known_hosts."`
+	Host       string             `json:"host" doc:"The jump host, as host or host:port."`
+	Username   string             `json:"username" weft:"alias=user" doc:"The user on the jump host."`
+	Password   plugins.Secret     `json:"password" doc:"The user's password. Write ${env:NAME}, file:/path or ${secret:ALIAS} to keep it out of the job file."`
+	PrivateKey plugins.Secret     `json:"privateKey" doc:"The user's key in OpenSSH or PEM format, usually as file:/path. It travels encrypted with the job. Without a key and a password, weft asks the agent of SSH_AUTH_SOCK."`
+	Passphrase plugins.Secret     `json:"passphrase" doc:"Decrypts the key."`
+	HostKey    jobsetting.Strings `json:"hostKey" type:"string or list of strings" doc:"The fingerprint of the jump host, SHA256:..., or several. Without it, every machine of the run must have the host in its known_hosts."`
 }
 
 const sshPort = 22

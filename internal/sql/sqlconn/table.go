@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 )
 
 // Table names a table. An empty schema means the session's own.
@@ -53,7 +53,7 @@ func (s System) ParseTables(text, schema string) ([]Table, error) {
 		}
 		return []Table{{Schema: schema, Name: name, Pattern: true}}, nil
 	}
-	names, err := namepattern.Expand(parts[len(parts)-1])
+	names, err := naming.ExpandRanges(parts[len(parts)-1])
 	if err != nil {
 		return nil, fmt.Errorf("table %s: %w", text, err)
 	}
@@ -132,7 +132,7 @@ func (s System) isPattern(text string) bool {
 			return false
 		}
 	}
-	return namepattern.IsRegexp(text)
+	return naming.IsRegexp(text)
 }
 
 // useDatabase takes the database from a name of three parts, for the targets that have none.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
-	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -29,9 +29,9 @@ func (s System) Exact(t Table, fold func(string) string) string {
 		return s.Quotes.Quote(name)
 	}
 	if t.Schema == "" {
-		return write(namepattern.Escape(t.Name))
+		return write(naming.EscapeRanges(t.Name))
 	}
-	return write(t.Schema) + "." + write(namepattern.Escape(t.Name))
+	return write(t.Schema) + "." + write(naming.EscapeRanges(t.Name))
 }
 
 // HasTables reports whether the settings name a table or querySql.

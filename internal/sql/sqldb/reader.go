@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -51,7 +51,7 @@ func (db *Database) NewTableReader(t sqlconn.Table, columns []plugins.Column) (T
 	names := make(sqlconn.Columns, len(columns))
 	for i, c := range columns {
 		if names[i].Name = c.Name; c.SourceType == NotWritten {
-			names[i].Value = new(jsonsetting.Text("null"))
+			names[i].Value = new(jobsetting.Text("null"))
 		}
 	}
 	newReader := db.connector.Reader

@@ -8,7 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/support/sweep"
+	"github.com/weft-hadoop/weft/internal/support/parallel"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -18,7 +18,7 @@ import (
 // askSchema returns the zero value outside of such a loop, and if the server refuses the question.
 func askSchema[T any](ctx context.Context, db *Database, what string, ask func(Session) (T, error)) (T, error) {
 	key := fmt.Sprintf("%s %q %q %q", what, db.tableKey(db.OwnTable("")), db.Endpoint.User, db.Endpoint.Targets[0].Parameters)
-	return sweep.Once(ctx, key, func() (none T, _ error) {
+	return parallel.OncePerSweep(ctx, key, func() (none T, _ error) {
 		s, err := db.Connect(ctx)
 		if err != nil {
 			return none, err

@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/snakecase"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -26,7 +26,7 @@ func (cr creator) expectedForeignKeys(design *sqlddl.Table) []plugins.ForeignKey
 	}
 	tableName := fold
 	if steps, _ := cr.Setup.Transform.(transform.Steps); steps.HasSnakeCase() {
-		tableName = func(name string) string { return fold(snakecase.Of(name)) }
+		tableName = func(name string) string { return fold(spelling.SnakeCase(name)) }
 	}
 	keys := slices.Clone(design.ForeignKeys)
 	for i, k := range keys {

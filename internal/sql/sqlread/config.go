@@ -9,7 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,19 +17,19 @@ import (
 // keys of FlinkX and DataX. A plugin embeds it into its own.
 type Config struct {
 	sqlconn.Servers
-	Column        sqlconn.Columns     `json:"column" type:"string or list of strings or objects" doc:"The columns to read, as names or objects. Default: all, as with \"*\"."`
-	Where         string              `json:"where" doc:"A condition in SQL that selects the rows."`
-	SplitPk       string              `json:"splitPk" doc:"The column by which the table is split. Default: the primary key."`
-	CustomSQL     string              `json:"customSql" weft:"alias=query" doc:"A query in place of table. column selects from its result. In FlinkX jobs the columns keep the order of the query if column lists as many."`
-	IncreColumn   jsonsetting.Text    `json:"increColumn" type:"string or number" doc:"Makes the job incremental: each run reads only the rows that are new in this column. It holds a number, date or time that grows. Give its name, or its index in column from 0."`
-	StartLocation jsonsetting.Text    `json:"startLocation" type:"string or number" doc:"Where the first incremental run starts, exclusive: a number, 2006-01-02 15:04:05 in the job's time zone, or a time in seconds (10 digits), milliseconds (13) or microseconds (16). Later runs ignore it."`
-	PositionName  string              `json:"positionName" level:"advanced" doc:"The name of the incremental position (watermark). Runs with the same name continue where the last of them ended. Default: weft derives one from the job."`
-	Reread        plugins.Reread      `json:"reread" level:"advanced" values:"window,all,nothing" doc:"Which rows the writer of an incremental job removes, so that the run reads them again: those of earlier runs with the same target and preSql, all, or none that the target needs. Set it only if weft asks for it."`
-	LookBack      jsonsetting.Text    `json:"lookBack" level:"advanced" type:"string or number" doc:"How far below its position an incremental upsert reads, to find late commits. The default is 1h for times, also as numbers since 1970, and 1000 rows for other numbers. With 0, no run looks for late rows or for NULLs."`
-	UseMaxFunc    bool                `json:"useMaxFunc" level:"advanced" doc:"Leaves the rows with the newest value of increColumn to the next run, because more rows may still get this value. startLocation is then inclusive."`
-	Session       jsonsetting.Strings `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
-	ReadTimeout   int                 `json:"readTimeout" level:"advanced" range:"0,604800" doc:"Seconds that the server may be silent within a result."`
-	Polling       bool                `json:"polling" level:"old" doc:"With --poll, the job repeats every pollingInterval milliseconds. Otherwise it runs once, with a warning."`
+	Column        sqlconn.Columns    `json:"column" type:"string or list of strings or objects" doc:"The columns to read, as names or objects. Default: all, as with \"*\"."`
+	Where         string             `json:"where" doc:"A condition in SQL that selects the rows."`
+	SplitPk       string             `json:"splitPk" doc:"The column by which the table is split. Default: the primary key."`
+	CustomSQL     string             `json:"customSql" weft:"alias=query" doc:"A query in place of table. column selects from its result. In FlinkX jobs the columns keep the order of the query if column lists as many."`
+	IncreColumn   jobsetting.Text    `json:"increColumn" type:"string or number" doc:"Makes the job incremental: each run reads only the rows that are new in this column. It holds a number, date or time that grows. Give its name, or its index in column from 0."`
+	StartLocation jobsetting.Text    `json:"startLocation" type:"string or number" doc:"Where the first incremental run starts, exclusive: a number, 2006-01-02 15:04:05 in the job's time zone, or a time in seconds (10 digits), milliseconds (13) or microseconds (16). Later runs ignore it."`
+	PositionName  string             `json:"positionName" level:"advanced" doc:"The name of the incremental position (watermark). Runs with the same name continue where the last of them ended. Default: weft derives one from the job."`
+	Reread        plugins.Reread     `json:"reread" level:"advanced" values:"window,all,nothing" doc:"Which rows the writer of an incremental job removes, so that the run reads them again: those of earlier runs with the same target and preSql, all, or none that the target needs. Set it only if weft asks for it."`
+	LookBack      jobsetting.Text    `json:"lookBack" level:"advanced" type:"string or number" doc:"How far below its position an incremental upsert reads, to find late commits. The default is 1h for times, also as numbers since 1970, and 1000 rows for other numbers. With 0, no run looks for late rows or for NULLs."`
+	UseMaxFunc    bool               `json:"useMaxFunc" level:"advanced" doc:"Leaves the rows with the newest value of increColumn to the next run, because more rows may still get this value. startLocation is then inclusive."`
+	Session       jobsetting.Strings `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
+	ReadTimeout   int                `json:"readTimeout" level:"advanced" range:"0,604800" doc:"Seconds that the server may be silent within a result."`
+	Polling       bool               `json:"polling" level:"old" doc:"With --poll, the job repeats every pollingInterval milliseconds. Otherwise it runs once, with a warning."`
 
 	preview time.Duration // see LimitToPreview
 }

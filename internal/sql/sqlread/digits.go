@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/support/digits"
+	"github.com/weft-hadoop/weft/internal/support/numeric"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -54,7 +54,7 @@ func (r *Reader) CountDigits(ctx context.Context, columns []int, splits int) ([]
 			if err != nil {
 				return err
 			}
-			found[n] = digits.Max(found[n], d)
+			found[n] = numeric.MaxDigits(found[n], d)
 		}
 		return nil
 	})
@@ -109,7 +109,7 @@ func (r *Reader) parseDigits(column string, largest, fraction *string) (d plugin
 	if largest == nil {
 		return d, nil
 	}
-	d, ok := digits.Of([]byte(*largest))
+	d, ok := numeric.DigitsOf([]byte(*largest))
 	if keeper, isKeeper := r.db.(NaNKeeper); !ok || d.HasNaN && (!isKeeper || !keeper.KeepsNaN(column)) {
 		return d, errNotCounted
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 )
 
 // Folding converts a name in a job to the server's case: orders becomes ORDERS in Oracle.
@@ -13,7 +13,7 @@ type Folding func(name string) string
 // Config returns a copy of the settings in which every name is folded.
 func (fold Folding) Config(c Config, s SQL) Config {
 	c.Servers, c.Column = fold.Servers(c.Servers), fold.Columns(c.Column, s)
-	c.SplitPk, c.IncreColumn = fold(c.SplitPk), jsonsetting.Text(fold(string(c.IncreColumn)))
+	c.SplitPk, c.IncreColumn = fold(c.SplitPk), jobsetting.Text(fold(string(c.IncreColumn)))
 	return c
 }
 
@@ -37,7 +37,7 @@ func (fold Folding) Columns(c sqlconn.Columns, s SQL) sqlconn.Columns {
 	return c
 }
 
-func (fold Folding) all(names jsonsetting.Strings) jsonsetting.Strings {
+func (fold Folding) all(names jobsetting.Strings) jobsetting.Strings {
 	list := slices.Clone(names)
 	for i := range list {
 		list[i] = fold(list[i])

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -38,7 +38,7 @@ func oneQuery(c *Config, e *sqlconn.Endpoint) {
 
 // The key comes first, for the position; constants are no part of the query.
 func TestQueryOfSplit(t *testing.T) {
-	one := jsonsetting.Text("1")
+	one := jobsetting.Text("1")
 	j := testJob(t, func(c *Config, _ *sqlconn.Endpoint) {
 		c.Column = sqlconn.Columns{{Name: "v"}, {Name: "k", Value: &one}, {Name: "now()"}, {Name: "c"}}
 		c.Where = "v > 0"
@@ -202,7 +202,7 @@ func TestIncrementWithoutAnEnd(t *testing.T) {
 func TestGrows(t *testing.T) {
 	of := func(database, host, table, column string) string {
 		return testJob(t, func(c *Config, e *sqlconn.Endpoint) {
-			c.IncreColumn = jsonsetting.Text(column)
+			c.IncreColumn = jobsetting.Text(column)
 			*e = sqlconn.Endpoint{Tables: []sqlconn.Table{{Name: table}}, Targets: []sqlconn.Target{{Addresses: []string{host}, Database: database}}}
 		}).Grows()
 	}

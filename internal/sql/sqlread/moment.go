@@ -12,7 +12,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
-	"github.com/weft-hadoop/weft/internal/support/slowway"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -314,7 +314,7 @@ func (r *Reader) mustStayWhole(ctx context.Context, whole Split) (bool, error) {
 // ReportOneConnection tells the summary why a large table is read slowly.
 func (r *Reader) ReportOneConnection(rows int64) {
 	if rows >= r.FullRows {
-		slowway.Report(r.Setup.Log, "the table may be written meanwhile, so one connection reads it as of one moment; "+
+		weaker.ReportSlower(r.Setup.Log, "the table may be written meanwhile, so one connection reads it as of one moment; "+
 			r.Setup.SpellAdvice(remedy.Hint("%s gives that up for speed", remedy.Setting("consistency", "split"))).String())
 	}
 }

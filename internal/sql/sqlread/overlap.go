@@ -10,7 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/support/callposition"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -50,7 +50,7 @@ func (r *Reader) Overlap(ctx context.Context, selection string) plugins.Overlap 
 		return plugins.PossibleOverlap
 	}
 	own, overlap := r.selectedRows(), plugins.NoOverlap
-	isChosen := func(name string) bool { return name != "" && !callposition.Is(name) }
+	isChosen := func(name string) bool { return name != "" && !jobsetting.IsCallPosition(name) }
 	if own.PositionName != other.PositionName && isChosen(own.PositionName) && isChosen(other.PositionName) {
 		return plugins.NoOverlap // the user has set them apart
 	}

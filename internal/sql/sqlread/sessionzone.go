@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,12 +20,12 @@ type ZonedDatabase interface {
 // NoteZone tells a job that its SQL, or that of its view, does not run in the zone of the server. It follows Describe.
 func (r *Reader) NoteZone(ctx context.Context) ([]plugins.Finding, error) {
 	db, hasZones := r.db.(ZonedDatabase)
-	if !hasZones || !sessionzone.IsDefault(r.Setup) {
+	if !hasZones || !jobsetting.HasDefaultSessionZone(r.Setup) {
 		return nil, nil
 	}
 	const op = "ask for the time zone of the source"
 	zone, err := db.ServerZone(ctx, 0)
-	if zone == "" || sessionzone.IsUTC(zone) {
+	if zone == "" || jobsetting.IsUTC(zone) {
 		return nil, r.db.WrapError(op, err)
 	}
 	what, first := "the SQL of the job", r.Job.Endpoints[0]
@@ -35,5 +35,5 @@ func (r *Reader) NoteZone(ctx context.Context) ([]plugins.Finding, error) {
 			return nil, r.db.WrapError(op, err)
 		}
 	}
-	return sessionzone.Note(r.Setup, what, "source", zone), nil
+	return jobsetting.SessionZoneNote(r.Setup, what, "source", zone), nil
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -77,20 +77,20 @@ func FuzzParsePosition(f *testing.F) {
 }
 
 func TestSettings(t *testing.T) {
-	for text, want := range map[string]jsonsetting.Text{`" a "`: "a", `17`: "17", `-1.5`: "-1.5", `true`: "true", `null`: "", `""`: ""} {
-		var got jsonsetting.Text
+	for text, want := range map[string]jobsetting.Text{`" a "`: "a", `17`: "17", `-1.5`: "-1.5", `true`: "true", `null`: "", `""`: ""} {
+		var got jobsetting.Text
 		if err := json.Unmarshal([]byte(text), &got); err != nil || got != want {
 			t.Errorf("%s: %q, %v", text, got, err)
 		}
 	}
-	var got jsonsetting.Text
+	var got jobsetting.Text
 	if err := json.Unmarshal([]byte(`["a"]`), &got); err == nil {
 		t.Errorf("%q, want an error", got)
 	}
 }
 
 func TestColumns(t *testing.T) {
-	five := jsonsetting.Text("5")
+	five := jobsetting.Text("5")
 	for text, want := range map[string]sqlconn.Columns{
 		`"*"`: {{Name: "*"}}, `["*"]`: {{Name: "*"}}, `"id"`: {{Name: "id"}}, `["a", "b"]`: {{Name: "a"}, {Name: "b"}}, `null`: nil, `[]`: nil, `""`: nil,
 		`[{"name": "a", "type": "int", "index": 0, "isPart": false}, {"name": "k", "value": 5, "format": "f"}]`: {{Name: "a", Type: "int"}, {Name: "k", Value: &five, Format: "f"}},

@@ -12,11 +12,11 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlmigrate"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
+	"github.com/weft-hadoop/weft/internal/support/naming"
 	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/sessionzone"
-	"github.com/weft-hadoop/weft/internal/support/unnamed"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -143,7 +143,7 @@ func (m *Mapper) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 // file without a header go into an existing table by position.
 func (m *Mapper) namesFor(ctx context.Context, source []plugins.Column) ([]string, error) {
 	listed := m.listedColumns()
-	if listed != nil || !m.IsNativeJob() || m.Setup.Definition != nil || unnamed.Count(source) == 0 {
+	if listed != nil || !m.IsNativeJob() || m.Setup.Definition != nil || naming.CountUnnamed(source) == 0 {
 		return listed, nil
 	}
 	if missing, err := m.Migrator.FindMissing(ctx); missing != "" || err != nil {
@@ -153,7 +153,7 @@ func (m *Mapper) namesFor(ctx context.Context, source []plugins.Column) ([]strin
 	if err != nil {
 		return nil, err
 	}
-	return unnamed.Place(source, insertedNames(t.Columns)), nil
+	return naming.PlaceUnnamed(source, insertedNames(t.Columns)), nil
 }
 
 // listedColumns returns the names in the setting column; nil if it has none.
@@ -230,5 +230,5 @@ func (m *Mapper) checkJobSQL(ctx context.Context) ([]plugins.Finding, error) {
 			}
 		}
 	}
-	return sessionzone.Note(m.Setup, "the SQL of the job", "target", zoned.ServerZone()), nil
+	return jobsetting.SessionZoneNote(m.Setup, "the SQL of the job", "target", zoned.ServerZone()), nil
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
-	"github.com/weft-hadoop/weft/internal/support/geopoint"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -61,7 +61,7 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 		}
 		from := asDeclared(source[i], c)
 		isPoint := becomesPoint(from, m.Columns[at])
-		if isPoint && !geopoint.TakesDegrees(*m.Columns[at].SRID) {
+		if isPoint && !special.TakesDegrees(*m.Columns[at].SRID) {
 			found = append(found, schemaFinding(fmt.Sprintf("column[%d]", i),
 				fmt.Sprintf("column %q has SRID %d, but a geo_point has degrees of WGS 84", c.Name, *m.Columns[at].SRID), "write to a column with SRID 4326"))
 		}

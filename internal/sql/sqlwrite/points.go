@@ -4,13 +4,13 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
-	"github.com/weft-hadoop/weft/internal/support/geopoint"
+	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // becomesPoint reports whether a geo_point is written to a spatial column of MySQL.
 func becomesPoint(from plugins.Column, to sqldb.TargetColumn) bool {
-	return to.SRID != nil && geopoint.IsJSON(from) && geopoint.IsBinary(to.Column)
+	return to.SRID != nil && special.IsJSONPoint(from) && special.IsBinaryPoint(to.Column)
 }
 
 // convertPoints gives each such value the form in which the server stores it.
@@ -23,7 +23,7 @@ func (cv *Converter) convertPoints(b *plugins.Batch) {
 				to.AppendNull()
 				continue
 			}
-			point, ok := geopoint.ParseJSON(v.Bytes(i))
+			point, ok := special.ParseJSONPoint(v.Bytes(i))
 			if !ok {
 				cv.Refuse(plugins.RowError{Index: i, Column: column.Name, Code: plugins.RowConversion,
 					Cause: fmt.Sprintf("%.60q is not one point with only a longitude and a latitude", v.Bytes(i))})

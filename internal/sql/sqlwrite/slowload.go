@@ -2,7 +2,7 @@ package sqlwrite
 
 import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
-	"github.com/weft-hadoop/weft/internal/support/slowway"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,6 +20,6 @@ func (w *Writer) reportSlowLoad(s sqldb.Session, units []plugins.Manifest) {
 		return
 	}
 	if why := w.System.ExplainSlowLoad(s); why != "" {
-		slowway.Report(w.Setup.Log, why)
+		weaker.ReportSlower(w.Setup.Log, why)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/support/slowway"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,7 +20,7 @@ import (
 
 // reportRefill tells the summary why the target gets its rows by INSERT.
 func (w *Writer) reportRefill(why string) {
-	slowway.Report(w.Setup.Log, "table "+w.Target.String()+" is refilled in place, and not swapped, because "+why)
+	weaker.ReportSlower(w.Setup.Log, "table "+w.Target.String()+" is refilled in place, and not swapped, because "+why)
 }
 
 // noteSwapped says that opSwap is done.

@@ -1,5 +1,5 @@
 // Package parallel runs a function for the items of a list, several at a time. The first error
-// ends the work. It also runs a few independent calls at the same time.
+// ends the work. It also runs a few independent calls at the same time, and lets the items share one answer of a server.
 package parallel
 
 import (

@@ -1,6 +1,6 @@
 // Package special carries the values that only their own system can store: MySQL's zero dates and days such as
 // 30 February, and PostgreSQL's infinity and NaN. A reader delivers them only if plugins.Setup.Syncs is set,
-// or in a column with KeepsNaN.
+// or in a column with KeepsNaN. The package also converts the points of MySQL and Elasticsearch.
 //
 // Their columns keep their kinds, so keys, hashes and stored plans need no second form. A decimal holds the word. A date
 // holds a reserved day more than 270,000 years ago, which neither system has. A datetime holds a time of such a day.

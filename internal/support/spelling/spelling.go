@@ -1,5 +1,6 @@
 // Package spelling guesses which name was meant by one that does not exist: a key of a job, a
-// column, a table. Messages ask "did you mean ...?" with it.
+// column, a table. Messages ask "did you mean ...?" with it. The package also spells names in snake_case and in pinyin, and
+// measures how wide a text is on a terminal.
 package spelling
 
 import (

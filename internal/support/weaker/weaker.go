@@ -1,4 +1,4 @@
-// Package weaker names the ways in which a run can promise less than usual. The summary of the run lists them.
+// Package weaker names the ways in which a run can promise less than usual, or be slower. The summary of the run lists them.
 package weaker
 
 import (

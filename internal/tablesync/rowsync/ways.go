@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -17,11 +17,11 @@ import (
 // writers have a field of this type, so it keeps its name.
 type RecentSettings struct {
 	Settings
-	By           jsonsetting.Strings `json:"by" level:"advanced" type:"string or list of strings" doc:"compare; log, which reads the changes from the log of MySQL, MariaDB, PostgreSQL or MongoDB, or from a topic of changes; or the COLUMN or TABLE.COLUMN of the source that grows with each change. With a column a sync reads only recent rows, and sees no deletes."`
-	LookBack     jsonsetting.Text    `json:"lookBack" level:"advanced" type:"string or number" doc:"How far below its position a sync by a column reads, to find late commits. The default is 1h for times, also as numbers since 1970, and 1000 rows for other numbers."`
-	CompareEvery string              `json:"compareEvery" level:"advanced" doc:"How often a sync by a column or by log checks all rows of a table, such as 24h, or never. The default is 168h."`
-	OnGap        string              `json:"onGap" level:"advanced" values:"compare,fail,skip" default:"compare" doc:"What a sync by log does with a table whose changes the log may lack. A topic cannot be compared, so only skip lets its sync go on."`
-	AuditBudget  float64             `json:"auditBudget" level:"advanced" default:"5" doc:"The percentage of the time in which the audit of a sync by log may read."`
+	By           jobsetting.Strings `json:"by" level:"advanced" type:"string or list of strings" doc:"compare; log, which reads the changes from the log of MySQL, MariaDB, PostgreSQL or MongoDB, or from a topic of changes; or the COLUMN or TABLE.COLUMN of the source that grows with each change. With a column a sync reads only recent rows, and sees no deletes."`
+	LookBack     jobsetting.Text    `json:"lookBack" level:"advanced" type:"string or number" doc:"How far below its position a sync by a column reads, to find late commits. The default is 1h for times, also as numbers since 1970, and 1000 rows for other numbers."`
+	CompareEvery string             `json:"compareEvery" level:"advanced" doc:"How often a sync by a column or by log checks all rows of a table, such as 24h, or never. The default is 168h."`
+	OnGap        string             `json:"onGap" level:"advanced" values:"compare,fail,skip" default:"compare" doc:"What a sync by log does with a table whose changes the log may lack. A topic cannot be compared, so only skip lets its sync go on."`
+	AuditBudget  float64            `json:"auditBudget" level:"advanced" default:"5" doc:"The percentage of the time in which the audit of a sync by log may read."`
 }
 
 // byCompare stands in the place of a column for tables that are always compared.

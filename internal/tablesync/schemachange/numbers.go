@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/support/digits"
+	"github.com/weft-hadoop/weft/internal/support/numeric"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -98,10 +98,10 @@ func (l NumberLimits) afresh(t NumberType, r NumberRequest) NumberType {
 		if kept.Kind == plugins.KindDecimal {
 			old.Fraction = kept.Scale
 		}
-		if l.Floating != "" || digits.Fit(old, anew.Column) {
+		if l.Floating != "" || numeric.Fit(old, anew.Column) {
 			return anew
 		}
-		if wider := l.holding(t, digits.Max(need, old)); !wider.IsText {
+		if wider := l.holding(t, numeric.MaxDigits(need, old)); !wider.IsText {
 			return wider
 		}
 	}
@@ -112,7 +112,7 @@ func (l NumberLimits) afresh(t NumberType, r NumberRequest) NumberType {
 func (l NumberLimits) following(t NumberType, made plugins.Column, mayRebuild bool) NumberType {
 	need := *t.Column.Digits
 	made.Sizing = &t.Sizing
-	if digits.Fit(need, made) {
+	if numeric.Fit(need, made) {
 		t.Column.Precision, t.Column.Scale = made.Precision, made.Scale
 		return t
 	}
@@ -120,13 +120,13 @@ func (l NumberLimits) following(t NumberType, made plugins.Column, mayRebuild bo
 	if l.Floating != "" || anew.IsText {
 		return anew
 	}
-	if wider := l.holding(t, digits.Max(need, plugins.Digits{Whole: made.Precision - made.Scale, Fraction: made.Scale})); !wider.IsText {
+	if wider := l.holding(t, numeric.MaxDigits(need, plugins.Digits{Whole: made.Precision - made.Scale, Fraction: made.Scale})); !wider.IsText {
 		return wider
 	}
 	if mayRebuild {
 		return anew
 	}
-	return t.asText("the source has %s, and the old rows may need all of decimal(%d,%d)", digits.Describe(need), made.Precision, made.Scale)
+	return t.asText("the source has %s, and the old rows may need all of decimal(%d,%d)", numeric.DescribeDigits(need), made.Precision, made.Scale)
 }
 
 func (t NumberType) asText(format string, args ...any) NumberType {
@@ -140,9 +140,9 @@ func (l NumberLimits) holding(t NumberType, need plugins.Digits) NumberType {
 	case need.IsUnknown:
 		return t.asText("weft could learn their digits only by running the query twice")
 	case need.HasNaN:
-		return t.asText("the source has %s", digits.Describe(need))
-	case need.Fraction > l.Scale || !digits.Fit(need, plugins.Column{Sizing: &t.Sizing}):
-		return t.asText("the source has %s, and the target's numbers end at %s", digits.Describe(need), l.describe())
+		return t.asText("the source has %s", numeric.DescribeDigits(need))
+	case need.Fraction > l.Scale || !numeric.Fit(need, plugins.Column{Sizing: &t.Sizing}):
+		return t.asText("the source has %s, and the target's numbers end at %s", numeric.DescribeDigits(need), l.describe())
 	case l.Floating != "":
 		t.Column.Precision, t.Column.Scale = 0, 0
 		return t

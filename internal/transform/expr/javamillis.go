@@ -4,14 +4,14 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
-	"github.com/weft-hadoop/weft/internal/support/javazone"
+	"github.com/weft-hadoop/weft/internal/format/javadate"
 )
 
 // Sqoop stores times as the milliseconds of java.sql.Timestamp. These differ from Unix time for early days. Before 1900,
 // Java takes the zone's standard offset of today. Before 1582-10-15, it counts in the Julian calendar.
 
 const (
-	javaZonesBegin = javazone.Begin * microsPerSecond
+	javaZonesBegin = javadate.ZoneBegin * microsPerSecond
 	microsPerMilli = 1000
 )
 
@@ -29,7 +29,7 @@ func javaZone(c *compiler, args []*node) (zone *time.Location, standard int64) {
 		}
 		return time.UTC, 0
 	}
-	return zone, javazone.StandardOffset(zone) * microsPerSecond
+	return zone, javadate.StandardOffset(zone) * microsPerSecond
 }
 
 func toJavaMillis(c *compiler, args []*node) *node {

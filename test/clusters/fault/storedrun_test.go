@@ -21,10 +21,10 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/cluster/compare"
@@ -217,7 +217,7 @@ func TestCompetingMastersOnRealStores(t *testing.T) {
 	noCluster.acquire(t)
 	for _, kind := range []cluster.StoreKind{cluster.MinIO, cluster.SeaweedFS} {
 		bucket := noCluster.Bucket(t, kind)
-		files := hadoop.NewFileSystems((&backend.Config{Environ: bucket.Store.Environ()}).Getenv, nil)
+		files := hadoop.NewFileSystems(testenv.Lookup(bucket.Store.Environ()), nil)
 		defer files.Close()
 		files.Wait(rig.Timeout, nil)
 		opener, err := files.Opener(fsys.Settings{})

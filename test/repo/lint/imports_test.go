@@ -40,7 +40,11 @@ var layers = [][]string{
 	{"client/internal/backend"},
 	{"plugins/all"},
 	{"am", "container"},
-	{"internal/lake"},
+	{"internal/migrate", "internal/lake", "internal/submit", "internal/schedule"},
+	{"internal/logsync"},
+	{"internal/plan"},
+	{"internal/migrate/catalogues"},
+	{"internal/migrate/schemacopy", "internal/migrate/targetdb"},
 	{"internal/tablesync", "internal/check", "internal/ui", "internal/ledger/jobledger"},
 	{"internal/jobfile", "internal/abilities"},
 	{"internal/run", "internal/sql", "internal/files", "internal/hadoop"},
@@ -56,8 +60,7 @@ var layers = [][]string{
 	{"internal/format", "internal/fsys"},
 	{"internal/support"},
 	{"plugins/cdc"},
-	{"plugins", "internal/format/orc", "yarnrpc", "conf"},
-	{"internal/format/lzo", "internal/support/javazone", "internal/format/byterange"},
+	{"plugins", "yarnrpc", "conf"},
 }
 
 // groupOf returns the group of a folder and the number of its layer. The longest name that matches wins.
@@ -71,7 +74,7 @@ func groupOf(dir string) (group string, layer int) {
 	}
 	if group == "plugins" && dir != group {
 		_, layer = groupOf("am")
-		name, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(dir, "plugins/"), "internal/"), "/")
+		name, _, _ := strings.Cut(strings.TrimPrefix(dir, "plugins/"), "/")
 		group = "plugins/" + name
 	}
 	return group, layer
@@ -128,14 +131,14 @@ func TestTopLevel(t *testing.T) {
 
 // Every plugin runs the conformance suite.
 func TestPluginsConform(t *testing.T) {
-	folders, err := GlobPlugins(root, "doc.go")
+	folders, err := filepath.Glob(root + "/plugins/*/doc.go")
 	if err != nil {
 		t.Fatal(err)
 	}
 	checked := 0
 	for _, doc := range folders {
 		dir := filepath.Dir(doc)
-		if name := filepath.Base(dir); name == "all" || name == "cdc" || name == "lake" || name == "plugintest" {
+		if name := filepath.Base(dir); name == "all" || name == "cdc" || name == "plugintest" {
 			continue
 		}
 		checked++

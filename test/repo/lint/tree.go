@@ -65,17 +65,6 @@ func Parse(root string) ([]*File, error) {
 	return files, err
 }
 
-// GlobPlugins returns the files that match a pattern in the folder of each built-in plugin. A plugin that is newer than
-// 0.6.0 is in plugins/internal.
-func GlobPlugins(root, pattern string) ([]string, error) {
-	released, err := filepath.Glob(filepath.Join(root, "plugins/*", pattern))
-	if err != nil {
-		return nil, err
-	}
-	newer, err := filepath.Glob(filepath.Join(root, "plugins/internal/*", pattern))
-	return append(released, newer...), err
-}
-
 func skipped(folder string) bool {
 	return strings.HasPrefix(folder, ".") || folder == "testdata" || folder == "bin"
 }

@@ -12,7 +12,7 @@ import (
 // path is relative to the root of the module.
 func WantCurrent(t *testing.T, path, text string) {
 	t.Helper()
-	file := filepath.Join(root(t), path)
+	file := filepath.Join(Root(t), path)
 	old, err := os.ReadFile(file)
 	switch {
 	case err == nil && string(old) == text:
@@ -28,15 +28,15 @@ func WantCurrent(t *testing.T, path, text string) {
 // Read returns the text of a file. path is relative to the root of the module.
 func Read(t *testing.T, path string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(root(t), path))
+	text, err := os.ReadFile(filepath.Join(Root(t), path))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return string(text)
 }
 
-// root returns the folder of go.mod, relative to the package under test.
-func root(t *testing.T) string {
+// Root returns the folder of go.mod, relative to the package under test.
+func Root(t *testing.T) string {
 	const maxDepth = 8
 	dir := "."
 	for range maxDepth {

@@ -8,7 +8,7 @@
 //	codes.md        internal/run/errcode
 //	differences.md  internal/jobfile
 //	metrics.md      client/internal/backend/monitor
-//	output-keys.md  this package
+//	output-keys.md  client/internal/outputkeys
 package reference
 
-//go:generate env WEFT_REWRITE=1 go test -count=1 -run TestReference . ../settings ../../../client/cli ../../../internal/run/errcode ../../../internal/jobfile ../../../client/internal/backend/monitor
+//go:generate env WEFT_REWRITE=1 go test -count=1 -run TestReference ../../../client/internal/outputkeys ../settings ../../../client/cli ../../../internal/run/errcode ../../../internal/jobfile ../../../client/internal/backend/monitor

@@ -15,7 +15,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/test/repo/lint"
 )
 
 // compile also checks the schema against that of draft 7.
@@ -70,7 +69,7 @@ func TestSampleJobsAreValid(t *testing.T) {
 	}
 	check(filepath.Glob(root + "/conf/jobs/*.json"))
 	check(filepath.Glob(root + "/internal/jobfile/testdata/good/*.json"))
-	check(lint.GlobPlugins(root, "sample*.json"))
+	check(filepath.Glob(root + "/plugins/*/sample*.json"))
 }
 
 func TestSchemaAndLoaderAgreeOnJobs(t *testing.T) {

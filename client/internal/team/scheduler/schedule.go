@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/schedule"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
-	"github.com/weft-hadoop/weft/internal/support/pinyin"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -136,7 +136,7 @@ func (j *Job) NewRunName() string {
 		}
 		return ""
 	}
-	spelled := pinyin.Spell(j.File)
+	spelled := spelling.Pinyin(j.File)
 	if spelled == j.File {
 		return ""
 	}
