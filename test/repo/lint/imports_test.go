@@ -57,6 +57,7 @@ var layers = [][]string{
 	{"plugins/syncconfig"},
 	{"internal/tablesync/rowsync", "internal/tablesync/schemachange", "internal/run/commitstatus", "internal/ledger"},
 	{"internal/tablesync/rowkey"},
+	{"internal/upgrade"},
 	{"internal/format", "internal/fsys"},
 	{"internal/support"},
 	{"plugins/cdc"},
