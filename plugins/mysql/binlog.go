@@ -3,10 +3,12 @@ package mysql
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
@@ -16,7 +18,8 @@ import (
 // binlog is the binary log of a server.
 type binlog struct {
 	cdc.Defaults
-	reader    *Reader
+	source    Server
+	logger    *slog.Logger
 	variables map[string]string
 	flavor    flavor
 	database  string
@@ -29,47 +32,43 @@ type binlog struct {
 	oldest logPosition
 }
 
-var _ interface {
-	cdc.Source
-	changelog.RowFinder
-	changelog.Sharded
-} = (*Reader)(nil)
+// Server is the way to the server whose log is read.
+type Server interface {
+	// Query returns all rows of a query as texts. A NULL is nil.
+	Query(ctx context.Context, query string, args ...any) ([][]*string, error)
+	// Dump opens a connection, runs the statement setup, and sends COM_BINLOG_DUMP with the request. If waits is set,
+	// the request lets the server wait at the end of its log.
+	Dump(ctx context.Context, setup string, request []byte, waits bool) (Dump, error)
+}
 
-// OpenLog implements cdc.Source. The server knows nothing of its consumers.
-func (r *Reader) OpenLog(ctx context.Context, _ string) (cdc.Log, error) {
-	l := &binlog{reader: r, variables: map[string]string{}, answers: map[string]string{},
-		database: r.Job.Endpoints[0].Targets[0].Database}
+// Open reads the settings of a server. database is that of the tables whose names have none.
+func Open(ctx context.Context, server Server, database string, logger *slog.Logger) (*binlog, error) {
+	l := &binlog{source: server, logger: logger, database: database, variables: map[string]string{}, answers: map[string]string{}}
 	rows, err := l.query(ctx, "SHOW GLOBAL VARIABLES WHERE variable_name IN ('version', 'log_bin', 'binlog_format', 'binlog_row_image', 'binlog_row_value_options', "+
 		"'server_id', 'server_uuid', 'lower_case_table_names', 'log_slave_updates', 'log_replica_updates', 'gtid_slave_pos', 'wsrep_on', "+
 		"'expire_logs_days', 'binlog_expire_logs_seconds', 'polardb_version', 'gtid_mode', 'wsrep_provider', 'binlog_storage_engine')")
 	for _, row := range rows {
 		l.variables[sqlconn.Text(row[0])] = sqlconn.Text(row[1])
 	}
-	family := pick.If(l.variables["polardb_version"] != "", polarDB, familyOf(l.variables["version"]).Family)
-	if err := family.CheckLog(); err != nil {
-		return nil, err
-	}
-	if l.flavor = flavorOf(l.variables["version"]); err == nil && len(r.config.Session) > 0 {
-		var row []*string
-		row, err = sqlconn.FirstRow(l.query(ctx, "SELECT DATABASE()"))
-		sqlconn.Scan(row, &l.database)
-	}
+	l.flavor = flavorOf(l.variables["version"])
 	return l, err
 }
 
-const readLog = "read the binary log"
+// Variable returns one of the global variables that Open has read.
+func (l *binlog) Variable(name string) string { return l.variables[name] }
 
 func (l *binlog) query(ctx context.Context, query string, args ...any) ([][]*string, error) {
-	conn, err := l.reader.catalogConn(ctx, 0)
-	if err != nil {
-		return nil, err
-	}
-	rows, err := conn.query(ctx, query, args...)
-	if err != nil && serverErrorOf(err) == nil {
-		l.reader.Disconnect()
-	}
+	rows, err := l.source.Query(ctx, query, args...)
 	return rows, wrapError(readLog, err)
 }
+
+// syntax describes the strings, names and comments of a session without a special sql_mode.
+var logSyntax = sqltext.MySQL
+
+// logQuote quotes an identifier.
+func logQuote(name string) string { return sqltext.Quotes('`').Quote(name) }
+
+const readLog = "read the binary log"
 
 // logPosition is a parsed cdc.Position. A server accepts the old file and offset after a reset of its log, so
 // the time at which the file was created belongs to them.
@@ -78,7 +77,7 @@ type logPosition struct {
 	offset  int64
 	created uint32
 	server  string
-	// gtids is gtidsPrefix and a gtidSet. It is empty if the transactions have no GTIDs, and in positions of weft 0.4.0.
+	// gtids is gtidsPrefix and a gtidSet. It is empty if the transactions have no GTIDs, or if they are unknown.
 	gtids string
 }
 
@@ -153,7 +152,7 @@ func (l *binlog) endOfFile(ctx context.Context) (logPosition, error) {
 	if err != nil {
 		return logPosition{}, wrapError(readLog, err)
 	}
-	stream.close()
+	stream.Close()
 	s.created = stream.created
 	return s.logPosition, nil
 }
@@ -209,6 +208,6 @@ func (l *binlog) checkPrivileges(ctx context.Context) error {
 	account := sqlconn.Text(row[0])
 	at := strings.LastIndex(account, "@")
 	return sqlconn.Fatal("", plugins.ReasonPermission,
-		remedy.Hint("run: %s", remedy.SQL("GRANT REPLICATION SLAVE, REPLICATION CLIENT, PROCESS ON *.* TO "+quote(account[:max(at, 0)])+"@"+quote(account[at+1:]))),
+		remedy.Hint("run: %s", remedy.SQL("GRANT REPLICATION SLAVE, REPLICATION CLIENT, PROCESS ON *.* TO "+logQuote(account[:max(at, 0)])+"@"+logQuote(account[at+1:]))),
 		"the account lacks a privilege for the binary log")
 }

@@ -43,7 +43,7 @@ func (r *redefinitions) readUpToNow(ctx context.Context, l *binlog, from logPosi
 	if err != nil {
 		return wrapError(readLog, err)
 	}
-	defer stream.close()
+	defer stream.Close()
 	for at := r.end; at.isBefore(now.logPosition); {
 		at.file = stream.file
 		e, err := stream.next(ctx)

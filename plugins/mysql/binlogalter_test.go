@@ -55,11 +55,11 @@ func TestHarmlessChangesOfTypesKeepValues(t *testing.T) {
 }
 
 func harmlessTypesFor(from string) (types []string) {
-	old, _ := readColumn(syntax.MySQLTokens("v " + from))
+	old, _ := readColumn(logSyntax.MySQLTokens("v " + from))
 	for to := range typesWithEdgeValues {
 		a := &alteration{shape: &tableShape{Charset: "utf8mb4", isRecalled: true, hasNotes: true}, sqlMode: modesStrict}
 		a.shape.Columns = []shapedColumn{{a.typeOf(old).column("v"), old.columnTraits}}
-		if a.keepsRows(syntax.MySQLTokens("MODIFY v " + to)) {
+		if a.keepsRows(logSyntax.MySQLTokens("MODIFY v " + to)) {
 			types = append(types, to)
 		}
 	}

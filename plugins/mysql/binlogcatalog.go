@@ -55,13 +55,12 @@ type cascade struct {
 	isEarlier bool
 }
 
-// nameOf returns the name under which binlog.tables has a table.
+// nameOf returns the name under which Log.tables has a table.
 func (l *binlog) nameOf(schema, name string) sqlconn.Table {
-	if l.variables["lower_case_table_names"] != "0" {
-		schema, name = strings.ToLower(schema), strings.ToLower(name)
-	}
-	return sqlconn.Table{Schema: schema, Name: name}
+	return tableName(schema, name, l.ignoresCase())
 }
+
+func (l *binlog) ignoresCase() bool { return l.variables["lower_case_table_names"] != "0" }
 
 // inspection is the state of one Inspect.
 type inspection struct {
@@ -236,7 +235,7 @@ func (in *inspection) describe(ctx context.Context, schema string, names []any) 
 }
 
 func traitsOf(isNullable bool, extra string) columnTraits {
-	words := syntax.MySQLTokens(extra)
+	words := logSyntax.MySQLTokens(extra)
 	isStored := !words.Has("GENERATED", "VIRTUAL", "PERSISTENT")
 	return columnTraits{IsStored: isStored, IsPlain: isStored && !words.Has("INVISIBLE"), IsNotNull: !isNullable, IsAutoIncrement: words.Has("AUTO_INCREMENT")}
 }
@@ -251,7 +250,7 @@ func (in *inspection) whyUnlogged(table sqlconn.Table, kind, engine string) (why
 		return "a view has no log", ""
 	case !engineNamed(engine).isLogged:
 		if strings.EqualFold(engine, "memory") { // the other engines keep their rows elsewhere, and would be cut off from them
-			remedy = "ALTER TABLE " + quote(table.Schema) + "." + quote(table.Name) + " ENGINE = InnoDB"
+			remedy = "ALTER TABLE " + logQuote(table.Schema) + "." + logQuote(table.Name) + " ENGINE = InnoDB"
 		}
 		return "rows of the engine " + engine + " can change without being logged", remedy
 	case s.only != "" && !has(s.only), s.only == "" && has(s.ignored):
@@ -263,12 +262,12 @@ func (in *inspection) whyUnlogged(table sqlconn.Table, kind, engine string) (why
 
 // grantSelect is the remedy for a table whose definition the account may not read.
 func grantSelect(table sqlconn.Table) string {
-	return "grant the account SELECT on the whole table " + quote(table.Schema) + "." + quote(table.Name)
+	return "grant the account SELECT on the whole table " + logQuote(table.Schema) + "." + logQuote(table.Name)
 }
 
 // addCascades adds a child to its parents. Some servers show the actions to an account that only reads in SHOW CREATE TABLE alone.
 func (in *inspection) addCascades(ctx context.Context, child *loggedTable, references [][]*string) error {
-	created, err := sqlconn.FirstRow(in.query(ctx, "SHOW CREATE TABLE "+quote(child.name.Schema)+"."+quote(child.name.Name)))
+	created, err := sqlconn.FirstRow(in.query(ctx, "SHOW CREATE TABLE "+logQuote(child.name.Schema)+"."+logQuote(child.name.Name)))
 	if serverErrorOf(err) != nil {
 		child.unlogged = "the foreign keys of " + child.name.Name + " cannot be read"
 		child.remedy = grantSelect(child.name)
@@ -281,7 +280,7 @@ func (in *inspection) addCascades(ctx context.Context, child *loggedTable, refer
 		var p cascadeParent
 		text := sqlconn.Text(created[1])
 		sqlconn.Scan(row, &name, &p.Schema, &p.Table, &p.Column, &column)
-		_, rest, isFound := strings.Cut(text, "\n  CONSTRAINT "+quote(name)+" FOREIGN KEY")
+		_, rest, isFound := strings.Cut(text, "\n  CONSTRAINT "+logQuote(name)+" FOREIGN KEY")
 		if isFound { // otherwise any action of the table counts
 			text, _, _ = strings.Cut(rest, "\n")
 		}
@@ -303,3 +302,11 @@ func (in *inspection) addCascades(ctx context.Context, child *loggedTable, refer
 	}
 	return nil
 }
+
+// loggedKeyFields and the two constants after it are the parts of the query for the keys of the tables in the log. The
+// positions of these tables have the digest of its rows as the server spells them, so it must not change.
+const (
+	loggedKeyFields = "constraint_name, referenced_table_schema, referenced_table_name, referenced_column_name"
+	loggedKeyView   = "key_column_usage"
+	loggedKeyRest   = " AND referenced_table_name IS NOT NULL ORDER BY constraint_name, ordinal_position"
+)

@@ -1,33 +1,29 @@
 package mysql
 
 import (
-	"context"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"math/bits"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/pick"
-	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// logDecoder rewrites the wanted values of an image as a row of the binary protocol, and decodes that like any other.
-type logDecoder struct {
-	*decoder
-	constants   []sqlread.Constant
-	maxRowBytes int
-	zone        sessionZone
-	// ask returns the value of an expression from the server.
-	ask     func(expression string) (string, error)
-	answers map[string]string
+// Rewriter rewrites the wanted values of an image as a row of the binary protocol, which can be decoded like any other.
+type Rewriter struct {
+	// Columns are the wanted columns, as the result of a query has them.
+	Columns []columnDefinition
+	// WantsWallClocks gives a TIMESTAMP in the zone of the session of Ask, and not in UTC.
+	WantsWallClocks bool
+	// Ask returns the value of an expression from the server.
+	Ask func(expression string) (string, error)
 
+	answers  map[string]string
 	layout   string
 	logged   []loggedColumn
-	places   []int // of decoder.columns in logged; -1 for one that was added later
+	places   []int // of Columns in logged; -1 for one that was added later
 	rewrites []rewriteFunc
 	values   [][]byte
 	row      []byte
@@ -36,97 +32,61 @@ type logDecoder struct {
 // rewriteFunc appends a value of the log in another form.
 type rewriteFunc func(dst, value []byte) ([]byte, error)
 
-// NewDecoder implements cdc.Source.
-func (r *Reader) NewDecoder(ctx context.Context, columns []plugins.Column) (_ cdc.Decoder, err error) {
-	defer func() { err = wrapError("describe the rows of the log", err) }()
-	selected, names, constants, err := r.LoggedColumns(columns)
-	if err == nil {
-		err = r.connect(ctx, 0)
-	}
-	if err != nil {
-		return nil, err
-	}
-	for i, name := range names {
-		names[i] = quote(name)
-	}
-	defs, err := r.definitions(ctx, "SELECT "+strings.Join(names, ", ")+" FROM "+r.Job.FromItem(sqlread.Split{}))
-	if err != nil {
-		return nil, r.noteFailure(ctx, err)
-	}
-	result := make([]resultColumn, len(defs))
-	for i, def := range defs {
-		if err := r.MatchColumn(r.delivered(def), columns[selected[i]]); err != nil {
-			return nil, sqlconn.Fatal("", plugins.ReasonChanged, "run the job again", "column %s: %w", def.name, err)
-		}
-		result[i] = resultColumn{columnDefinition: def, column: r.delivered(def), batchIndex: selected[i], zero: r.zeroPolicyOf(def.name), onZero: r.warnOfZero}
-	}
-	d := &logDecoder{decoder: newDecoder(result, 0, false), constants: constants, maxRowBytes: r.Setup.MaxRowBytes, zone: zoneOf(r.Setup), answers: map[string]string{}}
-	d.ask = func(expression string) (text string, _ error) {
-		row, err := r.QueryRow(context.WithoutCancel(ctx), 0, "SELECT "+expression) // it has its own timeout
-		sqlconn.Scan(row, &text)
-		return text, wrapError("convert a value of the log", err)
-	}
-	return d, nil
-}
-
 // maxAnswers is the number of answers that a decoder keeps.
 const maxAnswers = 1 << 16
 
-// askOnce is ask for an expression that is likely to come again.
-func (d *logDecoder) askOnce(expression string) (text string, err error) {
+// askOnce is Ask for an expression that is likely to come again.
+func (d *Rewriter) askOnce(expression string) (text string, err error) {
 	text, ok := d.answers[expression]
 	if ok {
 		return text, nil
 	}
-	if text, err = d.ask(expression); err == nil && len(d.answers) < maxAnswers {
+	if d.answers == nil {
+		d.answers = map[string]string{}
+	}
+	if text, err = d.Ask(expression); err == nil && len(d.answers) < maxAnswers {
 		d.answers[expression] = text
 	}
 	return text, err
 }
 
-func (d *logDecoder) setLayout(layout string) error {
-	d.logged, d.places, d.rewrites = nil, make([]int, len(d.columns)), make([]rewriteFunc, len(d.columns))
+func (d *Rewriter) setLayout(layout string) error {
+	d.logged, d.places, d.rewrites = nil, make([]int, len(d.Columns)), make([]rewriteFunc, len(d.Columns))
 	if err := json.Unmarshal([]byte(layout), &d.logged); err != nil {
 		return fmt.Errorf("read the columns of the log: %w", err)
 	}
 	d.values = make([][]byte, len(d.logged))
-	for k, c := range d.columns {
+	for k, c := range d.Columns {
 		if d.places[k] = loggedIndex(d.logged, c.name); d.places[k] >= 0 {
-			d.rewrites[k] = d.rewriterOf(d.logged[d.places[k]], c.columnDefinition)
+			d.rewrites[k] = d.rewriterOf(d.logged[d.places[k]], c)
 		}
 	}
 	return nil
 }
 
-// Append implements cdc.Decoder.
-func (d *logDecoder) Append(b *plugins.Batch, layout string, image []byte) (err error) {
+// Row rewrites the image of a cdc.Change. The row is valid until the next call.
+func (d *Rewriter) Row(layout string, image []byte) (row []byte, err error) {
 	if layout != d.layout {
 		if err := d.setLayout(layout); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	d.layout = layout // equal strings at one address compare at once
 	splitImage(&packetParser{p: image}, d.logged, d.values)
-	row := append(d.row[:0], make([]byte, 1+d.bitmapBytes)...)
+	row = append(d.row[:0], make([]byte, 1+(len(d.Columns)+2+7)/8)...) // the bitmap of NULLs begins at its third bit
 	for k, place := range d.places {
 		if place < 0 || d.values[place] == nil {
 			row[1+(k+2)/8] |= 1 << ((k + 2) % 8)
 		} else if row, err = d.rewrites[k](row, d.values[place]); err != nil {
-			return fmt.Errorf("column %s: %w", d.columns[k].name, err)
+			return nil, fmt.Errorf("column %s: %w", d.Columns[k].name, err)
 		}
 	}
-	if d.row = row; len(row) > d.maxRowBytes {
-		return d.RefuseLarge(b, row[:min(len(row), sqlconn.PrefixBytes)], len(row), d.maxRowBytes)
-	}
-	if column, v := d.decodeRow(row, b.Columns); v < 0 {
-		return d.RefuseValue(b, row, d.columns[column].name, d.columns[column].column, refusals[v])
-	}
-	sqlread.EndRow(b, d.constants, len(row))
-	return nil
+	d.row = row
+	return row, nil
 }
 
 // rewriterOf chooses how a column of the log becomes one of a result. Their types differ if the table has changed since.
-func (d *logDecoder) rewriterOf(c loggedColumn, result columnDefinition) rewriteFunc {
+func (d *Rewriter) rewriterOf(c loggedColumn, result columnDefinition) rewriteFunc {
 	isUnsigned := strings.Contains(c.Declared, " unsigned")
 	when := func(holds bool, rewrite rewriteFunc) rewriteFunc { return pick.If(holds, rewrite, rewriteNothing) }
 	switch isSame := c.Type == result.typ; c.Type {
@@ -178,7 +138,7 @@ func integerRewriter(isUnsigned bool, result columnDefinition) rewriteFunc {
 }
 
 // spellerOf is rewriterOf for the values that a result has as strings, without their lengths.
-func (d *logDecoder) spellerOf(c loggedColumn) rewriteFunc {
+func (d *Rewriter) spellerOf(c loggedColumn) rewriteFunc {
 	switch {
 	case c.Type == typeNewDecimal:
 		return func(dst, value []byte) ([]byte, error) {

@@ -37,7 +37,7 @@ func (l *binlog) endWithGTIDs(ctx context.Context) (logPosition, error) {
 	if err != nil {
 		return logPosition{}, wrapError(readLog, err)
 	}
-	defer stream.close()
+	defer stream.Close()
 	end := after.logPosition
 	set, isKnown := parseGTIDSet(text)
 	if before.logPosition != end {
@@ -122,7 +122,7 @@ func (l *binlog) fileBefore(ctx context.Context, failovers []*failover, last str
 			return "", wrapError(readLog, err)
 		}
 		earlier, ok, err := stream.earlierGTIDs(ctx)
-		stream.close()
+		stream.Close()
 		if err != nil {
 			return "", wrapError(readLog, err)
 		}

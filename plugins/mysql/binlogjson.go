@@ -33,12 +33,12 @@ const (
 
 // jsonPrinter writes binary JSON as the server does.
 type jsonPrinter struct {
-	decoder *logDecoder
+	decoder *Rewriter
 	text    []byte
 	err     error
 }
 
-func (d *logDecoder) rewriteJSON(dst, value []byte) ([]byte, error) {
+func (d *Rewriter) rewriteJSON(dst, value []byte) ([]byte, error) {
 	if len(value) == 0 {
 		return append(dst, "null"...), nil
 	}
@@ -159,8 +159,7 @@ func (j *jsonPrinter) opaque(typ int, p []byte) {
 			j.err = cdc.ErrIncomplete
 		}
 	case typeDate, typeDatetime, typeTimestamp:
-		c := resultColumn{columnDefinition: columnDefinition{typ: byte(typ), decimals: 6}}
-		j.quote(c.appendCivilText(nil, t))
+		j.quote(t.appendText(nil, byte(typ), 6))
 	case typeTime:
 		j.text = fmt.Appendf(j.text, `"%s%02d:%02d:%02d.%06d"`, pick.If(signed < 0, "-", ""), n>>36, t.minute, t.second, t.micros)
 	default:

@@ -92,7 +92,7 @@ func (s *readLoop) run(ctx context.Context, end logPosition, isEndless bool) (er
 	if s.stream, err = s.log.dumpAs(ctx, s.at, serverID); err != nil {
 		return wrapError(readLog, err)
 	}
-	defer s.stream.close()
+	defer s.stream.Close()
 	s.enterFile(s.at.offset)
 	for err = s.commit(); err == nil && (isEndless || len(s.ahead) > 0); {
 		var e event

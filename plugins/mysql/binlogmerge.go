@@ -19,7 +19,7 @@ type mergeTables struct {
 	engines map[sqlconn.Table]string
 }
 
-const partEngine, mergeEngine = "myisam", "mrg_myisam"
+const partEngine = "myisam"
 
 func (w *rangeReader) engineOf(ctx context.Context, name sqlconn.Table) (string, error) {
 	engine, ok := w.merges.engines[name]

@@ -71,10 +71,10 @@ func (l *binlog) readQuery(ctx context.Context, e event) (q loggedQuery, err err
 		return q, err
 	}
 	if text != string(s.p) && mayBeGenerated(s.p) {
-		q.generated = session.syntax().MySQLTokens(string(s.p))
+		q.generated = syntaxUnder(session.sqlMode).MySQLTokens(string(s.p))
 	}
 	q.origin.isGhostSwap = strings.HasPrefix(text, ghostSwap)
-	q.statement = session.syntax().MySQLTokens(text)
+	q.statement = syntaxUnder(session.sqlMode).MySQLTokens(text)
 	return q, nil
 }
 
@@ -117,28 +117,6 @@ func parseLoggedSession(settings []byte) (session loggedSession) {
 		}
 	}
 	return session
-}
-
-// The bits of sql_mode that change what a statement means.
-const (
-	modeANSIQuotes         = 1 << 2
-	modeOracle             = 1 << 9
-	modeMSSQL              = 1 << 10
-	modeNoBackslashEscapes = 1 << 20
-	modesStrict            = 1<<21 | 1<<22
-	modePadChar            = 1 << 31
-)
-
-func (s loggedSession) syntax() sqltext.Syntax {
-	own := syntax
-	if s.sqlMode&modeMSSQL != 0 {
-		own.Quotes += "["
-	}
-	own.Escapes = func(text string, start int) bool {
-		isString := text[start] == '\'' || text[start] == '"' && s.sqlMode&modeANSIQuotes == 0
-		return isString && s.sqlMode&modeNoBackslashEscapes == 0
-	}
-	return own
 }
 
 // statementInUTF8 converts a statement before it is scanned, because a byte of a character may look like a quote or a

@@ -156,12 +156,12 @@ func (l *binlog) describeView(ctx context.Context, name sqlconn.Table) (*reached
 	if query == "" {
 		return &reachedTable{doubt: "the account lacks the privilege SHOW VIEW for " + name.String()}, err
 	}
-	return &reachedTable{query: syntax.MySQLTokens(query)}, nil
+	return &reachedTable{query: logSyntax.MySQLTokens(query)}, nil
 }
 
 func (l *binlog) describeTriggers(ctx context.Context, name sqlconn.Table) (*reachedTable, error) {
 	grants, err := sqlconn.FirstColumn(l.query(ctx, "SHOW GRANTS"))
-	if err != nil || !l.showsTriggers(grants, name) {
+	if err != nil || !showsTriggers(grants, name, l.ignoresCase()) {
 		return &reachedTable{doubtIfWritten: "the account lacks the privilege TRIGGER, which shows the triggers of " + name.String()}, err
 	}
 	triggers, err := sqlconn.FirstColumn(l.rowsAbout(ctx, name, "trigger_name", "triggers", "event_object_schema", "event_object_table"))
@@ -170,13 +170,13 @@ func (l *binlog) describeTriggers(ctx context.Context, name sqlconn.Table) (*rea
 	}
 	t := &reachedTable{}
 	for _, trigger := range triggers {
-		row, err := sqlconn.FirstRow(l.query(ctx, "SHOW CREATE TRIGGER "+quote(name.Schema)+"."+quote(trigger)))
+		row, err := sqlconn.FirstRow(l.query(ctx, "SHOW CREATE TRIGGER "+logQuote(name.Schema)+"."+logQuote(trigger)))
 		if err != nil {
 			return nil, err
 		}
 		var modes, text string
 		sqlconn.Scan(row, new(string), &modes, &text)
-		s := syntax.MySQLTokens(text)
+		s := logSyntax.MySQLTokens(text)
 		// The meaning of a backslash, of a bracket and of a bare name depends on the mode.
 		if strings.Contains(text, `\`) || strings.Contains(modes, "ORACLE") || strings.Contains(modes, "MSSQL") || !s.Has("EACH") {
 			t.doubtIfWritten = "weft cannot read the trigger " + trigger
@@ -185,23 +185,4 @@ func (l *binlog) describeTriggers(ctx context.Context, name sqlconn.Table) (*rea
 		t.triggers = append(t.triggers, s[s.Index("EACH")+1:])
 	}
 	return t, nil
-}
-
-// showsTriggers reports whether the result of SHOW GRANTS has the privilege TRIGGER for a table. Without it the catalog
-// leaves the triggers out, and gives no error.
-func (l *binlog) showsTriggers(grants []string, name sqlconn.Table) (isGranted bool) {
-	for _, grant := range grants {
-		s := syntax.MySQLTokens(grant)
-		if s.Begins("REVOKE") {
-			return false
-		}
-		if on := s.Index("ON"); on > 0 && s[:on].Has("ALL", "TRIGGER") {
-			s = s[on+1:]
-			isEverywhere := s.Begins("*")
-			schema, table := s.ReadTable("")
-			scope := l.nameOf(strings.ReplaceAll(schema, `\_`, "_"), table)
-			isGranted = isGranted || isEverywhere || scope == name || scope.Schema == name.Schema && table == "*"
-		}
-	}
-	return isGranted
 }

@@ -53,7 +53,7 @@ func (l *binlog) secondsSince(ctx context.Context, file string) (int64, error) {
 			return 0, err
 		}
 		l.oldest = logPosition{file: file, created: stream.created}
-		stream.close()
+		stream.Close()
 	}
 	row, err := sqlconn.FirstRow(l.query(ctx, "SELECT UNIX_TIMESTAMP()"))
 	var now int64

@@ -27,7 +27,7 @@ func (l *binlog) Locate(ctx context.Context, o changelog.Origin) (cdc.Position, 
 	if err != nil {
 		return "", err
 	}
-	defer stream.close()
+	defer stream.Close()
 	end, isReached := parseLogPosition(last), o.Offset <= firstOffset
 	for isEnd := false; !isEnd; {
 		file := stream.file
@@ -65,7 +65,7 @@ func (l *binlog) openOrigin(ctx context.Context, o changelog.Origin) (*eventStre
 		if err != nil || o.File != "" || int64(stream.created) < o.Millis/1000 {
 			return stream, wrapError(readLog, err)
 		}
-		stream.close()
+		stream.Close()
 	}
 	if o.File != "" {
 		return nil, badStart("the server has no log file %s", o.File)

@@ -2,7 +2,6 @@ package mysql
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strconv"
 
@@ -10,77 +9,51 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-var (
-	_ changelog.SnapshotRecorder = (*Reader)(nil)
-	_ changelog.SnapshotChecker  = (*binlog)(nil)
-)
-
-// RecordSnapshots implements changelog.SnapshotRecorder.
-func (r *Reader) RecordSnapshots(into *changelog.RecordedSnapshot) { r.notedView = into }
+var _ changelog.SnapshotChecker = (*binlog)(nil)
 
 // viewTries is how often weft looks for a moment in which the log stands still.
 const viewTries = 10
 
-// noteView begins the transaction of a split that is one statement. A view is the text "FROM TO": it has seen the log
-// before FROM, and nothing from TO on. Both are equal in MariaDB and Percona Server, and while the log stands still.
-func (r *Reader) noteView(ctx context.Context) error {
-	if r.checkEngines(ctx) != nil { // such a table has no views
-		return nil
-	}
-	opened, err := r.OpenLog(ctx, "")
-	if err != nil {
-		return err
-	}
-	log := opened.(*binlog)
-	for range viewTries {
-		before, err := log.status(ctx)
-		if err == nil {
-			err = log.AwaitVisible(ctx, "")
-		}
-		if err == nil {
-			err = r.bulk.exec(ctx, startSnapshot)
-		}
-		r.inTransaction = err == nil
+// BeginView calls begin, which starts a transaction with a consistent snapshot, and returns what that has seen. queryRow
+// must use the connection of this transaction. A view is the text "FROM TO": it has seen the log before FROM, and nothing
+// from TO on. Both are equal in MariaDB and Percona Server, and while the log stands still.
+func (l *binlog) BeginView(ctx context.Context, begin func() error, queryRow func(string) ([]string, error)) (changelog.Snapshot, error) {
+	for try := 1; ; try++ {
+		from, to, err := l.tryView(ctx, begin, queryRow)
 		if err != nil {
-			return err
+			return "", err
 		}
-		if err := r.storeView(ctx, log, before.logPosition); !errors.Is(err, errLogMoves) {
-			return err
+		if from == to || try == viewTries {
+			return changelog.Snapshot(fmt.Sprintf("%d %d", from.logOffset(), to.logOffset())), nil
 		}
 	}
-	return nil
 }
 
-var errLogMoves = errors.New("the log has grown while a view began")
-
-func (r *Reader) storeView(ctx context.Context, log *binlog, from logPosition) error {
-	to, err := r.placeOfSnapshot(ctx)
-	if err != nil {
-		return err
+func (l *binlog) tryView(ctx context.Context, begin func() error, queryRow func(string) ([]string, error)) (from, to logPosition, _ error) {
+	before, err := l.status(ctx)
+	if err == nil {
+		err = l.AwaitVisible(ctx, "")
 	}
-	if to.file != "" {
-		from = to
-	} else {
-		after, err := log.status(ctx)
-		if err != nil {
-			return err
-		}
-		to = after.logPosition
+	if err == nil {
+		err = begin()
 	}
-	r.notedView.Store(changelog.Snapshot(fmt.Sprintf("%d %d", from.logOffset(), to.logOffset())))
-	if from != to {
-		return errLogMoves
+	if err == nil {
+		to, err = placeOfSnapshot(queryRow)
 	}
-	return nil
+	if err != nil || to.file != "" {
+		return to, to, err
+	}
+	after, err := l.status(ctx)
+	return before.logPosition, after.logPosition, err
 }
 
 // placeOfSnapshot returns the zero value if the server does not tell it.
-func (r *Reader) placeOfSnapshot(ctx context.Context) (seen logPosition, _ error) {
-	file, err := r.bulk.queryRow(ctx, "SHOW STATUS LIKE 'binlog_snapshot_file'")
+func placeOfSnapshot(queryRow func(string) ([]string, error)) (seen logPosition, _ error) {
+	file, err := queryRow("SHOW STATUS LIKE 'binlog_snapshot_file'")
 	if err != nil || len(file) != 2 || file[1] == "" {
 		return seen, err
 	}
-	offset, err := r.bulk.queryRow(ctx, "SHOW STATUS LIKE 'binlog_snapshot_position'")
+	offset, err := queryRow("SHOW STATUS LIKE 'binlog_snapshot_position'")
 	if len(offset) == 2 && err == nil {
 		seen.file = file[1]
 		seen.offset, err = strconv.ParseInt(offset[1], 10, 64)

@@ -2,23 +2,17 @@ package mysql
 
 import (
 	"bytes"
-	"cmp"
 	"compress/zlib"
 	"context"
 	"encoding/binary"
 	"hash/crc32"
 	"io"
-	"math"
-	"time"
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
-
-const commandBinlogDump = 0x12
 
 // The types of events that weft looks at ("Log_event_type" in MySQL and MariaDB).
 const (
@@ -69,13 +63,17 @@ func (e event) isIgnorable() bool { return e[17]&0x80 != 0 }
 
 var errDamagedLog = &cdc.LostError{Why: "the log has a damaged event"}
 
-// eventStream is a connection on which the server sends its log.
+// Dump is a connection on which the server sends its log.
+type Dump interface {
+	// Next returns the next packet, which is valid until the next call. The end of the dump is an error.
+	Next(ctx context.Context) ([]byte, error)
+	Close()
+}
+
+// eventStream reads the events of a Dump, and checks them.
 type eventStream struct {
-	conn        *bulkConn
-	stop        func() bool
+	Dump
 	hasChecksum bool
-	// waits says that the server waits at the end of its log. hasEnded says that it sends no more, or is out of reach.
-	waits, hasEnded bool
 	// file is that of the next event, and created when the last one began.
 	file    string
 	created uint32
@@ -92,70 +90,34 @@ const heartbeatPeriod = "500000000"
 // dumpAs is dump for a replica with a server id, for which the server waits at the end of its log. The id 0 is no replica.
 func (l *binlog) dumpAs(ctx context.Context, from logPosition, serverID uint32) (*eventStream, error) {
 	const endsWithLog = 1
-	setup := []sessionStatement{{statement: "SET @master_binlog_checksum = @@global.binlog_checksum, @source_binlog_checksum = @@global.binlog_checksum, " +
+	const setup = "SET @master_binlog_checksum = @@global.binlog_checksum, @source_binlog_checksum = @@global.binlog_checksum, " +
 		"@master_heartbeat_period = " + heartbeatPeriod + ", @source_heartbeat_period = " + heartbeatPeriod + ", " +
-		"@mariadb_slave_capability = 4, SESSION net_write_timeout = 3600"}}
-	conn, err := tryAddresses(ctx, l.reader, 0, func(login sqlconn.Login) (*bulkConn, error) { return dialBulk(ctx, login, setup) })
-	if err != nil {
-		return nil, err
-	}
-	s := &eventStream{conn: conn, stop: conn.in.CancelOn(ctx), file: from.file, waits: serverID != 0}
+		"@mariadb_slave_capability = 4, SESSION net_write_timeout = 3600"
 	request := binary.LittleEndian.AppendUint32(nil, uint32(from.offset))
 	request = binary.LittleEndian.AppendUint16(request, pick.If[uint16](serverID == 0, endsWithLog, 0))
 	request = binary.LittleEndian.AppendUint32(request, serverID)
-	for err = conn.send(commandBinlogDump, string(request)+from.file); err == nil; {
+	dump, err := l.source.Dump(ctx, setup, append(request, from.file...), serverID != 0)
+	if err != nil {
+		return nil, err
+	}
+	s := &eventStream{Dump: dump, file: from.file}
+	for err == nil {
 		var e event
 		if e, err = s.next(ctx); err == nil && e.kind() == eventFormat {
 			return s, nil
 		}
 	}
-	s.close()
+	s.Close()
 	return nil, err
-}
-
-// close lets the server end the dump first. It would log a connection as aborted to which it cannot send the rest.
-func (s *eventStream) close() {
-	const longestWait = 2 * time.Second
-	s.stop()
-	if !s.hasEnded && !s.conn.in.outOfSync {
-		ctx, cancel := context.WithTimeout(context.Background(), longestWait)
-		stop := s.conn.in.CancelOn(ctx)
-		if !s.skipShortRest(ctx) && s.conn.killQuery(ctx) == nil {
-			_ = s.conn.discardRows(ctx) // it ends with the error of the kill
-		}
-		stop()
-		cancel()
-	}
-	s.conn.close()
-}
-
-// skipShortRest reports whether the dump has ended. A kill needs a further connection, which costs more than a short rest.
-func (s *eventStream) skipShortRest(ctx context.Context) bool {
-	const shortRest = 1 << 20
-	for skipped := 0; !s.waits && skipped < shortRest; {
-		p, size, err := s.conn.in.next(ctx, controlBytes)
-		if err != nil {
-			return true
-		}
-		if isEnd, err := endOfRows(p, size); isEnd || err != nil {
-			return true
-		}
-		skipped += size
-	}
-	return false
 }
 
 // next returns an event, which is valid until the next call.
 func (s *eventStream) next(ctx context.Context) (event, error) {
-	p, size, err := s.conn.in.next(ctx, math.MaxInt32)
+	p, err := s.Next(ctx)
 	if err != nil {
-		s.hasEnded = ctx.Err() == nil
 		return nil, err
 	}
-	if isEnd, err := endOfRows(p, size); isEnd || err != nil {
-		s.hasEnded = true
-		return nil, cmp.Or(err, io.ErrUnexpectedEOF) // it ends without an error when the server shuts down
-	} else if len(p) <= eventHeaderBytes {
+	if len(p) <= eventHeaderBytes {
 		return nil, errDamagedLog
 	}
 	e := event(p[1:])

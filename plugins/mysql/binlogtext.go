@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -48,19 +47,6 @@ func appendPackedDecimal(dst, value []byte, precision, scale int) []byte {
 	}
 	return dst
 }
-
-// membersOf returns the members in the declared type of an ENUM or a SET.
-func membersOf(declared string) (members []string) {
-	for t := range syntax.Scan(declared) {
-		if t.Kind == sqltext.Quoted {
-			members = append(members, strings.ReplaceAll(t.Text[1:len(t.Text)-1], "''", "'"))
-		}
-	}
-	return members
-}
-
-// isGarbledMember reports whether only a query can spell a member. The catalog shows some letters as ?, and escapes others.
-func isGarbledMember(member string) bool { return strings.ContainsAny(member, `?\`) }
 
 // memberSpeller turns the number of an ENUM or the bits of a SET into members.
 func memberSpeller(c loggedColumn) rewriteFunc {
@@ -122,7 +108,7 @@ func appendInet6(dst []byte, address [16]byte) []byte {
 
 // charsetSpeller converts texts to UTF-8. It asks the server for each new character, because the tables of libraries
 // differ from its own.
-func (d *logDecoder) charsetSpeller(charset string) rewriteFunc {
+func (d *Rewriter) charsetSpeller(charset string) rewriteFunc {
 	known, hasASCII := map[string]string{}, firstCharacterBytes(charset, []byte("aaaa")) == 1 && charset != "swe7"
 	return func(dst, value []byte) (_ []byte, err error) {
 		for len(value) > 0 {
@@ -133,7 +119,7 @@ func (d *logDecoder) charsetSpeller(charset string) rewriteFunc {
 			character := value[:min(firstCharacterBytes(charset, value), len(value))]
 			text, ok := known[string(character)]
 			if !ok {
-				if text, err = d.ask(conversionToUTF8(charset, character)); err != nil {
+				if text, err = d.Ask(conversionToUTF8(charset, character)); err != nil {
 					return dst, err
 				}
 				known[string(character)] = text
@@ -149,7 +135,7 @@ func (d *logDecoder) charsetSpeller(charset string) rewriteFunc {
 
 // conversionToUTF8 returns the expression that converts a character.
 func conversionToUTF8(charset string, character []byte) string {
-	return fmt.Sprintf("CONVERT(CONVERT(x'%x' USING %s) USING utf8mb4)", character, quote(charset))
+	return fmt.Sprintf("CONVERT(CONVERT(x'%x' USING %s) USING utf8mb4)", character, logQuote(charset))
 }
 
 // firstCharacterBytes returns the size of the first character of a text.

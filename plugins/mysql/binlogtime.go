@@ -15,12 +15,6 @@ func rewriteYear(dst, value []byte) ([]byte, error) {
 	return binary.LittleEndian.AppendUint16(dst, pick.If(value[0] == 0, 0, 1900+uint16(value[0]))), nil
 }
 
-// appendBinary appends what binaryDatetime reads.
-func (t civilTime) appendBinary(dst []byte) []byte {
-	dst = binary.LittleEndian.AppendUint16(append(dst, 11), uint16(t.year))
-	return binary.LittleEndian.AppendUint32(append(dst, byte(t.month), byte(t.day), byte(t.hour), byte(t.minute), byte(t.second)), uint32(t.micros))
-}
-
 func rewriteDate(dst, value []byte) ([]byte, error) {
 	n := uint24(value)
 	return civilTime{year: n >> 9, month: n >> 5 & 15, day: n & 31}.appendBinary(dst), nil
@@ -41,13 +35,13 @@ func rewriteDatetime(dst, value []byte) ([]byte, error) {
 	return unpackDatetime(bigEndian(value[:5]), fractionOf(value[5:])).appendBinary(dst), nil
 }
 
-func (d *logDecoder) rewriteTimestamp(dst, value []byte) ([]byte, error) {
+func (d *Rewriter) rewriteTimestamp(dst, value []byte) ([]byte, error) {
 	seconds, t := int64(bigEndian(value[:4])), civilTime{micros: fractionOf(value[4:])}
 	if seconds == 0 && t.micros == 0 {
 		return t.appendBinary(dst), nil
 	}
-	if d.zone == ofDriver { // clocks change at whole quarters of an hour
-		text, err := d.askOnce(fmt.Sprintf("TIMESTAMPDIFF(SECOND, %s, FROM_UNIXTIME(%d))", epoch, seconds-seconds%900))
+	if d.WantsWallClocks { // clocks change at whole quarters of an hour
+		text, err := d.askOnce(fmt.Sprintf("TIMESTAMPDIFF(SECOND, CAST('1970-01-01' AS DATETIME), FROM_UNIXTIME(%d))", seconds-seconds%900))
 		if err != nil {
 			return dst, err
 		}

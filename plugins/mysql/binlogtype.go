@@ -67,7 +67,7 @@ func readType(s *sqltext.Tokens) (t declaredType) {
 }
 
 func (c loggedColumn) declaredType() declaredType {
-	declared := syntax.MySQLTokens(c.Declared)
+	declared := logSyntax.MySQLTokens(c.Declared)
 	t := readType(&declared)
 	t.charset = charsetName(c.Charset)
 	return t
@@ -91,7 +91,7 @@ func charsetName(name string) string {
 	return pick.If(charset == "utf8", "utf8mb3", charset)
 }
 
-func (t declaredType) hasMembers() bool { return t.name == "enum" || t.name == "set" }
+func (t declaredType) hasMembers() bool { return hasMembers(t.name) }
 
 func (t declaredType) isText() bool {
 	return t.name == "char" || t.name == "varchar" || slices.Contains(textTypes, t.name)

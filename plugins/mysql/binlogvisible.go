@@ -17,7 +17,7 @@ func (l *binlog) AwaitVisible(ctx context.Context, _ cdc.Position) error {
 	if err != nil {
 		return err
 	}
-	return changelog.AwaitEnd(ctx, l.reader.Setup.Log, ids, list, "SHOW PROCESSLIST shows the sessions with these ids")
+	return changelog.AwaitEnd(ctx, l.logger, ids, list, "SHOW PROCESSLIST shows the sessions with these ids")
 }
 
 var _ changelog.TransactionWaiter = (*binlog)(nil)

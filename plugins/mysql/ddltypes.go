@@ -63,14 +63,6 @@ func withSecondDigits(name string, c plugins.Column) string {
 	return pick.If(sqlddl.SecondDigits(c) > 0, fmt.Sprintf("%s(%d)", name, sqlddl.SecondDigits(c)), name)
 }
 
-// typeSynonyms are the other names of types that the setting types may use.
-var typeSynonyms = map[string]string{"integer": "int", "bool": "tinyint", "boolean": "tinyint", "dec": "decimal", "fixed": "decimal", "character": "char",
-	"nchar": "char", "nvarchar": "varchar"}
-
-// largeTypeBytes are the sizes of the types that are stored outside their row.
-var largeTypeBytes = map[string]int{"tinytext": 1<<8 - 1, "text": 1<<16 - 1, "mediumtext": 1<<24 - 1, "longtext": 1 << 30,
-	"tinyblob": 1<<8 - 1, "blob": 1<<16 - 1, "mediumblob": 1<<24 - 1, "longblob": 1 << 30, "json": 1 << 30}
-
 // parse returns the column that targetColumn finds for a declared type.
 func (d ddl) parse(declared string) (c columnInfo) {
 	name, numbers := sqlddl.SplitType(declared)

@@ -45,14 +45,6 @@ const (
 	microsPerDay    = 86_400 * microsPerSecond
 )
 
-// civilTime is a DATE, DATETIME or TIMESTAMP as the wire has it. TIMESTAMP comes
-// in the zone of the session.
-type civilTime struct {
-	year, month, day     int
-	hour, minute, second int
-	micros               int
-}
-
 // binaryDatetime decodes ("ProtocolBinary: MYSQL_TYPE_DATETIME"); missing
 // fields are zero:
 //
@@ -83,7 +75,7 @@ func binaryDatetime(c *resultColumn, v *plugins.Vector, p []byte, i int) decodeR
 // all is well.
 func (c *resultColumn) appendCivilTime(v *plugins.Vector, t civilTime, next decodeResult) decodeResult {
 	if c.column.Kind == plugins.KindString { // zeroKeep
-		v.Data = c.appendCivilText(v.Data, t)
+		v.Data = t.appendText(v.Data, c.typ, c.decimals)
 		v.EndValue()
 		return next
 	}
@@ -136,37 +128,6 @@ func (r *Reader) warnOfZero(column string) {
 	if _, isKnown := r.zeroColumns.LoadOrStore(column, true); !isKnown {
 		r.Setup.Log.Warn("column "+column+" has zero dates, which become NULL", "hint", "the reader's zeroDate can make them dirty rows, or keep them as text; with zeroDate=keep another MySQL gets them as they are")
 	}
-}
-
-// appendCivilText writes t as the server would, zero fields included.
-func (c *resultColumn) appendCivilText(dst []byte, t civilTime) []byte {
-	dst = appendDigits(dst, t.year, 4)
-	dst = appendDigits(append(dst, '-'), t.month, 2)
-	dst = appendDigits(append(dst, '-'), t.day, 2)
-	if c.typ == typeDate {
-		return dst
-	}
-	dst = appendDigits(append(dst, ' '), t.hour, 2)
-	dst = appendDigits(append(dst, ':'), t.minute, 2)
-	dst = appendDigits(append(dst, ':'), t.second, 2)
-	scale := min(c.decimals, 6)
-	if scale == 0 {
-		return dst
-	}
-	dst = appendDigits(append(dst, '.'), t.micros, 6)
-	return dst[:len(dst)-(6-scale)]
-}
-
-func appendDigits(dst []byte, n, width int) []byte {
-	start := len(dst)
-	for range width {
-		dst = append(dst, '0')
-	}
-	for i := len(dst) - 1; i >= start; i-- {
-		dst[i] = byte('0' + n%10)
-		n /= 10
-	}
-	return dst
 }
 
 // binaryTime decodes ("ProtocolBinary: MYSQL_TYPE_TIME"):

@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
-	"slices"
-	"strings"
 
 	"github.com/go-mysql-org/go-mysql/client"
 	library "github.com/go-mysql-org/go-mysql/mysql"
@@ -39,20 +36,6 @@ func orWithoutTLS[T any](s sqlconn.Login, connect func(sqlconn.Login) (T, error)
 		return conn, plain
 	}
 	return conn, err
-}
-
-// lacksTLS recognizes a server without TLS 1.2. A MySQL with the library yaSSL, as most are before 5.7.28,
-// offers TLS and then answers the handshake with an error packet. The drivers do not keep the types of errors.
-func lacksTLS(err error) bool {
-	return slices.ContainsFunc([]string{"does not support TLS", "first record does not look like a TLS handshake",
-		"tls: server selected unsupported protocol version", "tls: protocol version not supported"},
-		func(text string) bool { return strings.Contains(err.Error(), text) })
-}
-
-// mayLackTLS recognizes the error packet "Bad handshake", which looks like the start of a TLS record. A connection
-// that breaks inside a record gives the same error.
-func mayLackTLS(err error) bool {
-	return err == io.ErrUnexpectedEOF || strings.Contains(err.Error(), "writeAuthHandshake: unexpected EOF")
 }
 
 // connectError returns an error that names s.ConnectTimeout if ctx has expired, and otherwise err.

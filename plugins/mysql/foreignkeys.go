@@ -110,14 +110,6 @@ func targetForeignKeys(ctx context.Context, c sqldb.Conn, scope sqlcatalog.KeySc
 
 // The following queries stay beside readForeignKeys, because weft stores digests of their rows as the server spells them.
 
-// loggedKeyFields and the two constants after it are the parts of the query for the keys of the tables in a binlog. The
-// positions of these tables have its digest.
-const (
-	loggedKeyFields = "constraint_name, referenced_table_schema, referenced_table_name, referenced_column_name"
-	loggedKeyView   = "key_column_usage"
-	loggedKeyRest   = " AND referenced_table_name IS NOT NULL ORDER BY constraint_name, ordinal_position"
-)
-
 // keyActionPartsQuery and keyColumnPartsQuery list the foreign keys of a database as parts of their tables.
 const (
 	keyActionPartsQuery = "SELECT table_name, constraint_name, referenced_table_name, NULLIF(delete_rule, 'NO ACTION'), NULLIF(update_rule, 'NO ACTION') " +

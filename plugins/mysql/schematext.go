@@ -19,13 +19,13 @@ type objectText struct {
 
 // scanObject reads a statement as the server does under a sql_mode.
 func scanObject(text, sqlMode string) objectText {
-	var session loggedSession
+	var bits uint64
 	for name, bit := range map[string]uint64{"ANSI_QUOTES": modeANSIQuotes, "MSSQL": modeMSSQL, "NO_BACKSLASH_ESCAPES": modeNoBackslashEscapes} {
 		if slices.Contains(strings.Split(sqlMode, ","), name) {
-			session.sqlMode |= bit
+			bits |= bit
 		}
 	}
-	own := session.syntax()
+	own := syntaxUnder(bits)
 	own.Letters = "$0123456789" // otherwise the scanner would cut a name at $, and take 2024db.t for a number
 	return objectText{own.Tokens(text), text, sqlMode}
 }

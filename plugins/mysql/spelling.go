@@ -18,7 +18,7 @@ var _ sqlread.SpellingDatabase = (*Reader)(nil)
 // and has each once.
 func (r *Reader) Spelling(ctx context.Context, t sqlconn.Table, column plugins.Column) (sqlread.SpellFunc, error) {
 	name, _, _ := strings.Cut(column.SourceType, "(")
-	if !(declaredType{name: name}).hasMembers() {
+	if !hasMembers(name) {
 		return nil, nil
 	}
 	conn, err := r.catalogConn(ctx, 0)

@@ -207,16 +207,3 @@ func appendTime(dst []byte, micros int64) []byte {
 	}
 	return binary.LittleEndian.AppendUint32(dst, uint32(fraction))
 }
-
-// appendLength appends a number as lengths are written ("Length-Encoded Integer").
-func appendLength(dst []byte, n int) []byte {
-	switch {
-	case n <= 250:
-		return append(dst, byte(n))
-	case n < 1<<16:
-		return binary.LittleEndian.AppendUint16(append(dst, 252), uint16(n))
-	case n < 1<<24:
-		return append(dst, 253, byte(n), byte(n>>8), byte(n>>16))
-	}
-	return binary.LittleEndian.AppendUint64(append(dst, 254), uint64(n))
-}

@@ -185,9 +185,6 @@ func (s *writeSession) targetColumn(from catalogColumn) columnInfo {
 	return c
 }
 
-// integerBytes are the widths of the integer types.
-var integerBytes = map[string]int{"tinyint": 1, "smallint": 2, "mediumint": 3, "int": 4, "bigint": 8}
-
 // roundedFloat is FLOAT(M,D) and DOUBLE(M,D), which round what they get.
 var roundedFloat = lazyregexp.New(`^(?i)(?:float|double)\((\d+),(\d+)\)`)
 

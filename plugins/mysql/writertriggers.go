@@ -64,8 +64,7 @@ func roleShowsTriggers(ctx context.Context, c sqldb.Conn, schema string) (bool, 
 		return false, err
 	}
 	grants, err := sqlconn.FirstColumn(c.Query(ctx, "SHOW GRANTS"))
-	var catalog binlog // it compares names in lower case
-	return catalog.showsTriggers(grants, catalog.nameOf(schema, "*")), err
+	return showsTriggers(grants, sqlconn.Table{Schema: schema, Name: "*"}, true), err
 }
 
 // prepareTrigger is sqldb.TriggerSuspender.Prepare.

@@ -37,3 +37,6 @@ func engineNamed(name string) storageEngine { return storageEngines[strings.ToLo
 
 // keepsOwnRows reports whether the rows are in the table itself.
 func (e storageEngine) keepsOwnRows() bool { return e.isLocal && !e.discardsRows }
+
+// mergeEngine is the name of the engine of a MERGE table, in lower case.
+const mergeEngine = "mrg_myisam"
