@@ -8,6 +8,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // ownAccess implements sqlschema.Access. Its statements grant on whole databases, so they also cover later tables.
@@ -46,7 +48,7 @@ func findDenied(ctx context.Context, query sqlschema.Query, tables, partlyUsed [
 			if err == nil {
 				continue
 			}
-			if serverErrorOf(err) == nil {
+			if wire.ServerErrorOf(err) == nil {
 				return lack, err
 			}
 		}
@@ -70,8 +72,8 @@ func (ownAccess) ToSeeTables(ctx context.Context, query sqlschema.Query, schema 
 	}
 	database := cmp.Or(schema, home)
 	_, err = query(ctx, "SHOW CREATE TABLE "+quote(database)+"._weft_absent")
-	switch answer := serverErrorOf(err); {
-	case answer != nil && answer.Number == errNoSuchTable:
+	switch answer := wire.ServerErrorOf(err); {
+	case answer != nil && answer.Number == wire.ErrNoSuchTable:
 		return "", nil
 	case plugins.ReasonOf(err) != plugins.ReasonPermission:
 		return "", err
@@ -113,7 +115,7 @@ func (ownAccess) ToList(ctx context.Context, query sqlschema.Query, schema strin
 	var hidesBody bool
 	sqlconn.Scan(row, &version, &hidesBody)
 	if hidesBody {
-		statements = append(statements, a.grantToShowRoutines(flavorOf(version)))
+		statements = append(statements, a.grantToShowRoutines(serverfacts.FlavorOf(version)))
 	}
 	return statements, err
 }

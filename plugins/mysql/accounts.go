@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
 )
 
 // accountSystem implements sqlschema.Accounts.
@@ -89,7 +90,7 @@ func findAccount(ctx context.Context, query sqlschema.Query, name string) (*acco
 	if err != nil {
 		return nil, err
 	}
-	tables := grantTables{query, flavorOf(version)}
+	tables := grantTables{query, serverfacts.FlavorOf(version)}
 	grants, err := tables.missingGrants(ctx, own)
 	if err != nil {
 		return nil, err

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // benchRows is enough for connecting not to count.
@@ -74,10 +75,10 @@ func cpuTime() time.Duration {
 
 // binaryRows makes packets of the binary protocol: bigint, two int, datetime,
 // decimal(12,2), three varchar of 16 to 24 letters.
-func binaryRows(rows int) (packets [][]byte, types []columnDefinition) {
-	types = []columnDefinition{{typ: typeLongLong}, {typ: typeLong}, {typ: typeLong}, {typ: typeDatetime, charset: charsetBinary},
-		{typ: typeNewDecimal, length: 14, decimals: 2}, {typ: typeVarString, charset: 45, length: 128},
-		{typ: typeVarString, charset: 45, length: 128}, {typ: typeVarString, charset: 45, length: 128}}
+func binaryRows(rows int) (packets [][]byte, types []wire.ColumnDefinition) {
+	types = []wire.ColumnDefinition{{Type: wire.TypeLongLong}, {Type: wire.TypeLong}, {Type: wire.TypeLong}, {Type: wire.TypeDatetime, Charset: wire.CharsetBinary},
+		{Type: wire.TypeNewDecimal, Length: 14, Decimals: 2}, {Type: wire.TypeVarString, Charset: 45, Length: 128},
+		{Type: wire.TypeVarString, Charset: 45, Length: 128}, {Type: wire.TypeVarString, Charset: 45, Length: 128}}
 	r := rand.New(rand.NewPCG(1, 2))
 	for i := range rows {
 		p := binary.LittleEndian.AppendUint64([]byte{0, 0, 0}, uint64(i+1))
@@ -105,7 +106,7 @@ func BenchmarkDecodeRow(b *testing.B) {
 	for i, d := range types {
 		c := columnOf(d, zeroNull)
 		plan = append(plan, c)
-		columns = append(columns, resultColumn{columnDefinition: d, column: c, batchIndex: i, zero: zeroNull})
+		columns = append(columns, resultColumn{ColumnDefinition: d, column: c, batchIndex: i, zero: zeroNull})
 	}
 	d, batch := newDecoder(columns, 1, false), plugins.NewBatch(plan)
 	b.ReportAllocs()

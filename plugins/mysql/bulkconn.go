@@ -11,6 +11,7 @@ import (
 	"github.com/go-mysql-org/go-mysql/client"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // Commands of the protocol (mysql "Command Phase").
@@ -89,7 +90,7 @@ func (conn *bulkConn) prepareSession(ctx context.Context, session []sessionState
 	}
 	for _, s := range slices.Concat(conn.family.session, session) {
 		err := conn.exec(ctx, s.statement)
-		if s.optional && serverErrorOf(err) != nil {
+		if s.optional && wire.ServerErrorOf(err) != nil {
 			continue
 		}
 		if err != nil {
@@ -124,7 +125,7 @@ func (conn *bulkConn) send(command byte, argument string) error {
 }
 
 // readResponse reads the first packet after a command. Errors of the server come
-// back as *serverError.
+// back as *wire.ServerError.
 func (conn *bulkConn) readResponse(ctx context.Context) ([]byte, error) {
 	p, _, err := conn.in.next(ctx, controlBytes)
 	if err != nil {
@@ -135,7 +136,7 @@ func (conn *bulkConn) readResponse(ctx context.Context) ([]byte, error) {
 	}
 	conn.in.IdleTimeout = conn.idleTimeout
 	if p[0] == headerError {
-		return nil, parseError(p)
+		return nil, wire.ParseError(p)
 	}
 	return p, nil
 }
@@ -162,11 +163,11 @@ func endOfRows(p []byte, size int) (done bool, err error) {
 	case len(p) == 0:
 		return false, errors.New("read row: empty packet")
 	case p[0] == headerError:
-		return false, parseError(p)
+		return false, wire.ParseError(p)
 	case p[0] == headerEOF && size < 9:
-		s := packetParser{p: p[1:]}
-		s.uint16() // warnings
-		if s.uint16()&statusMoreResults != 0 {
+		s := wire.Parser{Rest: p[1:]}
+		s.Uint16() // warnings
+		if s.Uint16()&statusMoreResults != 0 {
 			return false, errMoreResults
 		}
 		return true, nil
@@ -178,22 +179,22 @@ var errMoreResults = errors.New("the query gives more than one result")
 
 // definitions reads the column definitions that the first packet of a result
 // announces, and the EOF packet after them.
-func (conn *bulkConn) definitions(ctx context.Context, announcement []byte) ([]columnDefinition, error) {
-	n, next := lengthEncodedInt(announcement, 0)
+func (conn *bulkConn) definitions(ctx context.Context, announcement []byte) ([]wire.ColumnDefinition, error) {
+	n, next := wire.LengthEncodedInt(announcement, 0)
 	if next < 0 || n == 0 || n > 4096 {
 		return nil, fmt.Errorf("read result: %d columns announced", n)
 	}
 	return conn.readDefinitions(ctx, n)
 }
 
-func (conn *bulkConn) readDefinitions(ctx context.Context, n int) ([]columnDefinition, error) {
-	list := make([]columnDefinition, n)
+func (conn *bulkConn) readDefinitions(ctx context.Context, n int) ([]wire.ColumnDefinition, error) {
+	list := make([]wire.ColumnDefinition, n)
 	for i := range list {
 		p, _, err := conn.in.next(ctx, controlBytes)
 		if err != nil {
 			return nil, err
 		}
-		if list[i], err = parseDefinition(p); err != nil {
+		if list[i], err = wire.ParseDefinition(p); err != nil {
 			return nil, err
 		}
 	}
@@ -210,7 +211,7 @@ func (conn *bulkConn) readDefinitions(ctx context.Context, n int) ([]columnDefin
 // statement is a prepared statement without parameters.
 type statement struct {
 	id      uint32
-	columns []columnDefinition
+	columns []wire.ColumnDefinition
 }
 
 // prepare has the server parse a query. errNoPrepare says that it cannot.
@@ -222,17 +223,17 @@ func (conn *bulkConn) prepare(ctx context.Context, query string) (statement, err
 		return statement{}, err
 	}
 	p, err := conn.readResponse(ctx)
-	if isServerError(err, errCannotPrepare, errUnknownCommand, errNotSupported) {
+	if wire.IsServerError(err, wire.ErrCannotPrepare, wire.ErrUnknownCommand, wire.ErrNotSupported) {
 		return statement{}, fmt.Errorf("%w: %w", errNoPrepare, err)
 	}
 	if err != nil {
 		return statement{}, err
 	}
-	s := packetParser{p: p[1:]}
-	st := statement{id: s.uint32()}
-	columns, parameters := s.uint16(), s.uint16()
+	s := wire.Parser{Rest: p[1:]}
+	st := statement{id: s.Uint32()}
+	columns, parameters := s.Uint16(), s.Uint16()
 	switch {
-	case s.malformed || p[0] != headerOK:
+	case s.Malformed || p[0] != headerOK:
 		return statement{}, errors.New("prepare query: the answer is malformed")
 	case parameters > 0:
 		return statement{}, errors.New("prepare query: there is a ? in it")
@@ -250,18 +251,18 @@ func (conn *bulkConn) closeStatement(st statement) error {
 // execute starts a prepared statement and returns the columns of its rows.
 //
 //	| 0x17 | statement id, 4 | flags: no cursor | iterations: 1, 4 |
-func (conn *bulkConn) execute(ctx context.Context, st statement) ([]columnDefinition, error) {
+func (conn *bulkConn) execute(ctx context.Context, st statement) ([]wire.ColumnDefinition, error) {
 	argument := binary.LittleEndian.AppendUint32(nil, st.id)
 	argument = append(argument, 0, 1, 0, 0, 0)
 	return conn.start(ctx, commandExecute, string(argument))
 }
 
 // query starts a query in the text protocol.
-func (conn *bulkConn) query(ctx context.Context, query string) ([]columnDefinition, error) {
+func (conn *bulkConn) query(ctx context.Context, query string) ([]wire.ColumnDefinition, error) {
 	return conn.start(ctx, commandQuery, query)
 }
 
-func (conn *bulkConn) start(ctx context.Context, command byte, argument string) ([]columnDefinition, error) {
+func (conn *bulkConn) start(ctx context.Context, command byte, argument string) ([]wire.ColumnDefinition, error) {
 	defer conn.in.CancelOn(ctx)()
 	if err := conn.send(command, argument); err != nil {
 		return nil, err

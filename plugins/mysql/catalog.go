@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // This file reads columns and indexes. Readers, writers, definitions and DDL derive their views from them.
@@ -28,7 +29,7 @@ func aboutTable(query sqlddl.Query, t sqlconn.Table) sqlddl.Query {
 		}
 		_, err = query(ctx, "SHOW CREATE TABLE "+t.Quoted(quotes))
 		switch {
-		case serverErrorOf(err) != nil && !isLockConflict(err): // the table is missing or hidden
+		case wire.ServerErrorOf(err) != nil && !isLockConflict(err): // the table is missing or hidden
 			return rows, nil
 		case err != nil:
 			return nil, err
@@ -86,7 +87,7 @@ func readIndexes(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (list
 	const visible = " /*!80000 , is_visible *//*M!100600 , IF(ignored = 'YES', 'NO', 'YES') */"
 	const from = " FROM information_schema.statistics WHERE " + thisTable + " ORDER BY index_name <> 'PRIMARY', index_name, seq_in_index"
 	rows, err := aboutTable(query, t)(ctx, fields+visible+from, t.Schema, t.Name)
-	if serverErrorOf(err) != nil {
+	if wire.ServerErrorOf(err) != nil {
 		rows, err = query(ctx, fields+from, t.Schema, t.Name)
 	}
 	for _, group := range sqlconn.Groups(rows) {

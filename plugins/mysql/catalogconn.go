@@ -15,6 +15,7 @@ import (
 	driver "github.com/go-sql-driver/mysql"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // catalogConn is a connection for catalog queries, key bounds and checks. Every query has a
@@ -100,7 +101,7 @@ func (conn *catalogConn) open(ctx context.Context, limit time.Duration, session 
 	}
 	for _, s := range slices.Concat(conn.family.session, session) {
 		_, err := conn.conn.ExecContext(ctx, s.statement)
-		if err != nil && !(s.optional && serverErrorOf(err) != nil) {
+		if err != nil && !(s.optional && wire.ServerErrorOf(err) != nil) {
 			return fmt.Errorf("prepare the session with %q: %w", s.statement, err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlsum"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 var _ sqlsum.Server = (*Reader)(nil)
@@ -18,7 +19,7 @@ func (r *Reader) ChecksumSettings() sqlsum.Settings { return r.config.Settings }
 
 // DescribeFields implements sqlsum.Server.
 func (r *Reader) DescribeFields(ctx context.Context, query string) (fields []sqlsum.Field, _ error) {
-	_, err := r.columns(ctx, 0, query, func(d columnDefinition) plugins.Column {
+	_, err := r.columns(ctx, 0, query, func(d wire.ColumnDefinition) plugins.Column {
 		fields = append(fields, r.fieldOf(d))
 		return plugins.Column{}
 	})
@@ -35,19 +36,19 @@ func (r *Reader) DescribeFields(ctx context.Context, query string) (fields []sql
 	return fields, err
 }
 
-func (r *Reader) fieldOf(d columnDefinition) sqlsum.Field {
+func (r *Reader) fieldOf(d wire.ColumnDefinition) sqlsum.Field {
 	f := sqlsum.Field{Column: r.delivered(d)}
 	f.IsPadded = f.Kind == plugins.KindString && strings.HasPrefix(typeName(d), "char(")
 	if f.Kind == plugins.KindFloat32 && r.textProtocol { // the reader gets only six digits
 		return f
 	}
-	value := quote(d.name)
-	if d.isTimestamp() && zoneOf(r.Setup).isChosen() {
+	value := quote(d.Name)
+	if d.IsTimestamp() && zoneOf(r.Setup).isChosen() {
 		value = instantInUTC(value)
 	}
 	f.SQL = func(form sqlsum.Form) string {
 		// IFNULL would take a result beyond max_allowed_packet for a NULL.
-		return fmt.Sprintf("IF(%s IS NULL, '', %s)", quote(d.name), fieldSQL(value, f.Column, form, r.zeroPolicyOf(d.name)))
+		return fmt.Sprintf("IF(%s IS NULL, '', %s)", quote(d.Name), fieldSQL(value, f.Column, form, r.zeroPolicyOf(d.Name)))
 	}
 	return f
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 var _ sqlread.CounterLister = (*Reader)(nil)
@@ -19,7 +20,7 @@ func (r *Reader) ListCounters(ctx context.Context, tables []sqlconn.Table) ([][]
 		return nil, err
 	}
 	counters, err := listCounters(ctx, conn.query, tables)
-	return counters, wrapError("read the counters of the source", err)
+	return counters, wire.WrapError("read the counters of the source", err)
 }
 
 const namesPerQuery = 500
@@ -29,7 +30,7 @@ func listCounters(ctx context.Context, query sqlddl.Query, tables []sqlconn.Tabl
 	// MySQL 8 would answer from a cache that is up to a day old. Other servers lack the cache and the variable.
 	if _, err := query(ctx, "SET SESSION information_schema_stats_expiry = 0"); err == nil {
 		defer func() { _, _ = query(ctx, "SET SESSION information_schema_stats_expiry = DEFAULT") }() // the cache only saves time
-	} else if serverErrorOf(err) == nil {
+	} else if wire.ServerErrorOf(err) == nil {
 		return nil, err
 	}
 	bySchema := map[string][]int{}

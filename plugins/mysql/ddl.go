@@ -16,12 +16,14 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // ddl is the sqlddl.Dialect of a server.
 type ddl struct {
 	sqlddl.Standard
-	flavor
+	serverfacts.Flavor
 	family family
 	zone   sessionZone
 	rules  string
@@ -37,24 +39,24 @@ var (
 
 func newDDL(session sqldb.Catalog) sqlddl.Dialect {
 	s := session.(*writeSession)
-	return ddl{Standard: sqlddl.Standard{Quotes: quotes}, flavor: s.flavor, family: s.family, zone: s.zone, rules: s.rules,
+	return ddl{Standard: sqlddl.Standard{Quotes: quotes}, Flavor: s.flavor, family: s.family, zone: s.zone, rules: s.rules,
 		applicationZone: cmp.Or(s.zones.ofApplication, utcOffset), requiresKey: s.requiresKey}
 }
 
 // Traits implements sqlddl.Dialect.
 func (d ddl) Traits() sqlddl.Traits {
 	return sqlddl.Traits{System: "mysql", Rules: d.rules, NameLimit: 64, CountsCharacters: true, IgnoresCase: true, ForeignKeyNamesInSchema: true,
-		RefersToAnyIndex: d.refersToAnyIndex, RefersToSameType: true, PaddedCollation: "utf8mb4_bin",
-		IndexesPrefixes: true, AlterChangesIdentity: true, IgnoresEndSpaces: d.binaryCollation == "utf8mb4_bin",
-		CheckNamesInSchema: !d.isMariaDB(), MovesColumns: true, RetypesEmptyColumns: true,
+		RefersToAnyIndex: d.RefersToAnyIndex, RefersToSameType: true, PaddedCollation: "utf8mb4_bin",
+		IndexesPrefixes: true, AlterChangesIdentity: true, IgnoresEndSpaces: d.BinaryCollation == "utf8mb4_bin",
+		CheckNamesInSchema: !d.IsMariaDB(), MovesColumns: true, RetypesEmptyColumns: true,
 		Numbers: schemachange.NumberLimits{Digits: maxDecimalDigits, Scale: maxDecimalScale}}
 }
 
 // IsNameTaken implements sqlddl.Dialect. InnoDB reports a taken name of a foreign key as its error 121.
 func (ddl) IsNameTaken(err error) bool {
 	const tableExists, columnExists, indexExists, constraintExists, cannotCreate, duplicateKey, checkExists = 1050, 1060, 1061, 1826, 1005, 1022, 3822
-	return isServerError(err, tableExists, columnExists, indexExists, constraintExists, duplicateKey, checkExists) ||
-		isServerError(err, cannotCreate) && strings.Contains(err.Error(), ": 121")
+	return wire.IsServerError(err, tableExists, columnExists, indexExists, constraintExists, duplicateKey, checkExists) ||
+		wire.IsServerError(err, cannotCreate) && strings.Contains(err.Error(), ": 121")
 }
 
 // ListCapitalized implements sqlddl.CapitalsLister.
@@ -163,7 +165,7 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 	if err != nil || shown.foreignKeys == nil {
 		return t, err
 	}
-	keys, err := readForeignKeys(ctx, aboutTable(query, name), d.flavor, sqlcatalog.KeysFrom(name, sqlcatalog.WithReferences))
+	keys, err := readForeignKeys(ctx, aboutTable(query, name), d.Flavor, sqlcatalog.KeysFrom(name, sqlcatalog.WithReferences))
 	t.ForeignKeys = keys.Defined()
 	return t, err
 }
@@ -204,7 +206,7 @@ func (d ddl) columnSQL(c sqlddl.Column, inherited string) string {
 	}
 	if c.NotNull {
 		text += " NOT NULL"
-	} else if d.parse(c.Type).dataType == "timestamp" && (c.Generated == nil || !d.isMariaDB()) { // old servers take it for NOT NULL
+	} else if d.parse(c.Type).dataType == "timestamp" && (c.Generated == nil || !d.IsMariaDB()) { // old servers take it for NOT NULL
 		text += " NULL"
 	}
 	switch {
@@ -399,5 +401,5 @@ func (ddl) AfterLoad(t *sqlddl.Table, _ int64) []string {
 // needsRowID reports whether a design must get rowIDColumn, and can.
 func (d ddl) needsRowID(t *sqlddl.Table) bool {
 	hasIdentity := slices.ContainsFunc(t.Columns, func(c sqlddl.Column) bool { return c.Identity != nil })
-	return d.requiresKey && d.hidesColumns && len(t.Key) == 0 && !hasIdentity && t.Partitioning == ""
+	return d.requiresKey && d.HidesColumns && len(t.Key) == 0 && !hasIdentity && t.Partitioning == ""
 }

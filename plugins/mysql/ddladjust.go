@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // This file compares SHOW CREATE TABLE with an exact design. A server may respell an expression or ignore an option. So
@@ -51,7 +52,7 @@ func (d ddl) Adjust(ctx context.Context, query sqlddl.Query, old, next *sqlddl.T
 	}
 	have, err := showTable(ctx, query, next.Name, d.family)
 	if err != nil { // CREATE TABLE gives a planned table all that its rows need
-		return nil, pick.If(!isLoaded && isServerError(err, errNoSuchTable), nil, err)
+		return nil, pick.If(!isLoaded && wire.IsServerError(err, wire.ErrNoSuchTable), nil, err)
 	}
 	a := &adjuster{ddl: d, have: have, old: old, next: next}
 	stored, wanted := parsePartitioning(have.partitioning), parsePartitioning(scanShown(next.Partitioning))
@@ -95,7 +96,7 @@ func (a *adjuster) checkOf(shown shownColumn, c *sqlddl.Column) string {
 	stored, wanted := findClause(shown.attributes, "CHECK"), findClause(parseAttributes(c.Attributes), "CHECK")
 	was := cmp.Or(a.old.Column(c.Name), new(sqlddl.Column))
 	switch {
-	case c.Type == "json" && a.jsonIsText:
+	case c.Type == "json" && a.JsonIsText:
 		return "CHECK (json_valid(" + quote(shown.name) + "))"
 	case was.Attributes == c.Attributes && was.Type == c.Type && !stored.IsEmpty():
 		return stored.Text()
@@ -127,7 +128,7 @@ func (a *adjuster) declaration(shown shownColumn, attributes []sqltext.Tokens) s
 func (a *adjuster) wantedAttributes(shown shownColumn, c *sqlddl.Column) []sqltext.Tokens {
 	words := parseAttributes(c.Attributes)
 	texts, rest := filterClauses(shown.attributes, "CHARACTER", "COLLATE")
-	if a.marksCollations && c.Collation == a.next.Collation && a.hasDefaultCollation(shown) {
+	if a.MarksCollations && c.Collation == a.next.Collation && a.hasDefaultCollation(shown) {
 		texts = nil
 		if named := findClause(words, "COLLATE"); !named.IsEmpty() {
 			charset, _, _ := strings.Cut(c.Collation, "_")

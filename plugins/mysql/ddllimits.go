@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
 )
 
 // Limits of InnoDB tables with pages of 16 KiB and the row format DYNAMIC ("Limits on Table Column Count and Row Size").
@@ -37,7 +38,7 @@ func (d ddl) Fit(t *sqlddl.Table) []plugins.Finding {
 // bytesOf returns the most bytes of a value; 0 for the types that are stored outside their row.
 func (d ddl) bytesOf(t *sqlddl.Table, c *sqlddl.Column) int {
 	switch parsed := d.parse(c.Type); {
-	case largeTypeBytes[parsed.dataType] > 0:
+	case serverfacts.LargeTypeBytes[parsed.dataType] > 0:
 		return 0
 	case parsed.Kind == plugins.KindString && parsed.Length > 0:
 		return parsed.Length * characterBytes(cmp.Or(c.Collation, t.Collation))
@@ -84,8 +85,8 @@ type keySize struct {
 }
 
 func (d ddl) measureKey(t *sqlddl.Table, key []string) (k keySize) {
-	if len(key) > d.maxKeyColumns {
-		return keySize{problem: fmt.Sprintf("the key has %d columns, but the target allows %d", len(key), d.maxKeyColumns)}
+	if len(key) > d.MaxKeyColumns {
+		return keySize{problem: fmt.Sprintf("the key has %d columns, but the target allows %d", len(key), d.MaxKeyColumns)}
 	}
 	for _, name := range key {
 		c := t.Column(name)
@@ -117,7 +118,7 @@ func (d ddl) leaveOutKeys(t *sqlddl.Table) (found []plugins.Finding) {
 	}
 	t.Indexes = slices.DeleteFunc(t.Indexes, func(index plugins.Index) bool {
 		hasPrefix := slices.ContainsFunc(index.Columns, func(c plugins.IndexColumn) bool { return c.Prefix > 0 })
-		isLimited := isWholeKey(t, index) || index.Unique && !hasPrefix && !d.hashesLongKeys || len(index.Columns) > d.maxKeyColumns
+		isLimited := isWholeKey(t, index) || index.Unique && !hasPrefix && !d.HashesLongKeys || len(index.Columns) > d.MaxKeyColumns
 		return isLimited && isUnfit("index "+index.Name, sqlddl.ColumnsOf(index))
 	})
 	t.ForeignKeys = slices.DeleteFunc(t.ForeignKeys, func(k plugins.ForeignKey) bool { return isUnfit("foreign key "+k.Name, k.Columns) })
@@ -173,8 +174,8 @@ func (d ddl) fitRow(t *sqlddl.Table) []plugins.Finding {
 			}
 			c := &t.Columns[widest]
 			c.Type, sizes[widest], moved = pick.If(strings.HasPrefix(c.Type, "varchar"), "text", "blob"), 0, append(moved, fmt.Sprintf("%q", c.Name))
-			if c.Default != "" && !d.takesLargeLiterals {
-				c.Default = pick.If(d.takesExpressions, "("+c.Default+")", "")
+			if c.Default != "" && !d.TakesLargeLiterals {
+				c.Default = pick.If(d.TakesExpressions, "("+c.Default+")", "")
 			}
 		}
 	}

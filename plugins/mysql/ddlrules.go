@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // This file gives a table checks, generated columns, and indexes with expressions or options.
@@ -32,7 +33,7 @@ func (d ddl) AddRule(t *sqlddl.Table, r sqlddl.Rule) []string {
 // DropRule implements sqlddl.RuleKeeper.
 func (d ddl) DropRule(t *sqlddl.Table, r sqlddl.Rule) []string {
 	if r.Kind == sqlddl.RuleCheck {
-		return alterSQL(t, []string{pick.If(d.isMariaDB(), "DROP CONSTRAINT ", "DROP CHECK ") + quote(r.Name)})
+		return alterSQL(t, []string{pick.If(d.IsMariaDB(), "DROP CONSTRAINT ", "DROP CHECK ") + quote(r.Name)})
 	}
 	return []string{d.DropIndex(t, plugins.Index{Name: r.Name})}
 }
@@ -40,7 +41,7 @@ func (d ddl) DropRule(t *sqlddl.Table, r sqlddl.Rule) []string {
 // adaptRules removes the rules that the server would ignore or refuse. The definition has a line in Omitted for each.
 func (d ddl) adaptRules(source *plugins.Definition) (found []plugins.Finding) {
 	source.Checks = slices.DeleteFunc(slices.Clone(source.Checks), func(check plugins.Check) bool {
-		return !d.enforcesChecks || d.isMariaDB() && check.Attributes != "" // it lacks NOT ENFORCED
+		return !d.EnforcesChecks || d.IsMariaDB() && check.Attributes != "" // it lacks NOT ENFORCED
 	})
 	for i, check := range source.Checks {
 		source.Checks[i].Expression = d.adaptExpression(source, check.Expression)
@@ -49,7 +50,7 @@ func (d ddl) adaptRules(source *plugins.Definition) (found []plugins.Finding) {
 	for _, other := range source.OtherIndexes {
 		index := parseIndex(scanShown("KEY i " + other.Text))
 		hasParser := !findClause(index.options, "WITH").IsEmpty()
-		if d.family.IsRelative() || index.hasExpression() && !d.indexesExpressions || hasParser && source.Product != d.product {
+		if d.family.IsRelative() || index.hasExpression() && !d.IndexesExpressions || hasParser && source.Product != d.Product {
 			continue
 		}
 		_, options := index.whole.Group()
@@ -63,7 +64,7 @@ func (d ddl) adaptRules(source *plugins.Definition) (found []plugins.Finding) {
 			continue
 		}
 		c.Generated = &plugins.Generated{Expression: d.adaptExpression(source, c.Generated.Expression), IsStored: c.Generated.IsStored}
-		if name := differingFunction(scanShown(c.Generated.Expression)); name != "" && source.Product != d.product {
+		if name := differingFunction(scanShown(c.Generated.Expression)); name != "" && source.Product != d.Product {
 			found = append(found, sqlddl.Warning("", "a generated column becomes a plain one: %s has other results in MySQL than in MariaDB", name))
 			c.Generated = nil
 		}
@@ -73,7 +74,7 @@ func (d ddl) adaptRules(source *plugins.Definition) (found []plugins.Finding) {
 
 // adaptExpression removes the _utf8mb4 that MySQL 8 puts before each text. MariaDB would store _utf8mb4'é' as 'xC3xA9'.
 func (d ddl) adaptExpression(source *plugins.Definition, text string) string {
-	if d.readsIntroducers || source.Product == "mariadb" {
+	if d.ReadsIntroducers || source.Product == "mariadb" {
 		return text
 	}
 	text = shownSyntax.UnwrapMySQLComments(text)
@@ -89,7 +90,7 @@ func (d ddl) adaptExpression(source *plugins.Definition, text string) string {
 // indexOptions returns those of an index in the words of this server.
 func (d ddl) indexOptions(index shownIndex) string {
 	hidden, options := filterClauses(index.options, "INVISIBLE", "IGNORED")
-	return strings.TrimSpace(joinClauses(options, " ") + " " + pick.If(hidden != nil, d.hiddenIndex, ""))
+	return strings.TrimSpace(joinClauses(options, " ") + " " + pick.If(hidden != nil, d.HiddenIndex, ""))
 }
 
 var differingFunctions = lazyregexp.New(`^(?i)(json_\w+|regexp\w*|st_\w+)$`)
@@ -109,14 +110,14 @@ func (d ddl) FitGenerated(ctx context.Context, query sqlddl.Query, t *sqlddl.Tab
 	switch {
 	case d.family.IsRelative():
 		return g, "weft creates none in " + d.family.Name, nil
-	case !d.showsGeneration:
+	case !d.ShowsGeneration:
 		return g, "the target is too old for that", nil
 	}
 	if g.Zone != "" {
 		if seasons, err := seasonsOf(ctx, query, d.applicationZone); seasons != g.Zone || err != nil {
 			return g, "its stored values depend on the time zone of the source, and the target has another one", err
 		}
-		if winter, summer, _ := strings.Cut(strings.Trim(g.Zone, "[]"), " "); winter != summer && !d.takesOffsets && !d.copiesInstants {
+		if winter, summer, _ := strings.Cut(strings.Trim(g.Zone, "[]"), " "); winter != summer && !d.TakesOffsets && !d.CopiesInstants {
 			return g, "MySQL before 8.0.19 would then move the times from the end of summer time", nil
 		}
 		g.Zone = ""
@@ -134,10 +135,10 @@ func (d ddl) FitGenerated(ctx context.Context, query sqlddl.Query, t *sqlddl.Tab
 		return g, "", err
 	}
 	const errNoDatabase = 1046
-	if isServerError(err, errDatabaseDenied, errNoDatabase, errPreventedByOption) { // the account has no temporary tables
+	if wire.IsServerError(err, wire.ErrDatabaseDenied, errNoDatabase, wire.ErrPreventedByOption) { // the account has no temporary tables
 		_, err = query(ctx, "SELECT "+g.Expression+" FROM (SELECT "+nullColumns(t)+") weft_trial WHERE FALSE")
 	}
-	if refusal := serverErrorOf(err); refusal != nil {
+	if refusal := wire.ServerErrorOf(err); refusal != nil {
 		return g, "the target refuses it: " + refusal.Message, nil
 	}
 	return g, "", err
@@ -156,14 +157,14 @@ func nullColumns(t *sqlddl.Table) string {
 func (d ddl) fitRules(t *sqlddl.Table) {
 	for i := range t.Columns {
 		c := &t.Columns[i]
-		c.NotNull = c.NotNull && (c.Generated == nil || !d.isMariaDB())
+		c.NotNull = c.NotNull && (c.Generated == nil || !d.IsMariaDB())
 		check, words := filterClauses(parseAttributes(c.Attributes), "CHECK")
 		if check == nil {
 			continue
 		}
 		condition, _ := check[0].Group()
 		at := slices.IndexFunc(t.Rules, func(r sqlddl.Rule) bool { return r.Name == c.Name && r.Text == condition.Text() })
-		if at >= 0 && d.isMariaDB() {
+		if at >= 0 && d.IsMariaDB() {
 			t.Rules = slices.Delete(t.Rules, at, at+1)
 		} else {
 			c.Attributes = joinClauses(words, " ")

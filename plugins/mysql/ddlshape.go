@@ -51,7 +51,7 @@ func (s *shaper) leaveOut(what, why string) {
 	s.found = append(s.found, sqlddl.Warning("", "the table does not get %s: %s", what, why))
 }
 
-func (s *shaper) isOtherProduct() bool { return s.source.Product != s.product || s.family.IsRelative() }
+func (s *shaper) isOtherProduct() bool { return s.source.Product != s.Product || s.family.IsRelative() }
 
 // isAsInSource reports whether the table has a column with the name and the type that it has in the source.
 func (s *shaper) isAsInSource(name string) bool {
@@ -62,14 +62,14 @@ func (s *shaper) isAsInSource(name string) bool {
 // shapeColumn moves NOT NULL and the default from the attributes into their own fields.
 func (s *shaper) shapeColumn(ctx context.Context, query sqlddl.Query, i int) error {
 	c := &s.table.Columns[i]
-	if s.isMariaDB() && slices.Contains(s.table.IdentifyingKey(), c.Name) && s.source.Columns[i].Generated != nil && s.isOtherProduct() {
+	if s.IsMariaDB() && slices.Contains(s.table.IdentifyingKey(), c.Name) && s.source.Columns[i].Generated != nil && s.isOtherProduct() {
 		s.source.Columns[i].Generated = nil
 		s.leaveOut("the expression of column "+quote(c.Name), "MariaDB has no generated column in a primary key")
 	}
 	var kept []sqltext.Tokens
 	for _, word := range parseAttributes(c.Attributes) {
 		switch {
-		case word.HasPrefix("INVISIBLE") && s.hidesColumns:
+		case word.HasPrefix("INVISIBLE") && s.HidesColumns:
 			kept = append(kept, word)
 		case !c.IsGiven || c.IsOverridden:
 		case word.HasPrefix("NOT", "NULL"):
@@ -82,10 +82,10 @@ func (s *shaper) shapeColumn(ctx context.Context, query sqlddl.Query, i int) err
 		case word.HasPrefix("DEFAULT"):
 			c.Default = strings.TrimSpace(word.From(1).Text() + " " + c.Default) // ON UPDATE may follow
 		case word.HasPrefix("COLLATE"):
-			if s.marksCollations && word.From(1).Name() == c.Collation {
+			if s.MarksCollations && word.From(1).Name() == c.Collation {
 				kept = append(kept, word)
 			}
-		case word.HasPrefix("CHECK"), !s.isOtherProduct() && !word.HasPrefix("INVISIBLE") && (s.hasSRID || !word.HasPrefix("SRID")):
+		case word.HasPrefix("CHECK"), !s.isOtherProduct() && !word.HasPrefix("INVISIBLE") && (s.HasSRID || !word.HasPrefix("SRID")):
 			kept = append(kept, word)
 		default:
 			s.leaveOut(word.Text()+" in column "+quote(c.Name), "the target lacks that")
@@ -148,7 +148,7 @@ func (s *shaper) shapeIndexes(declarations []string) (kept []string) {
 	}
 	for _, text := range declarations {
 		index := parseIndex(scanShown(text))
-		if s.isOtherProduct() || s.hiddenIndex == "" {
+		if s.isOtherProduct() || s.HiddenIndex == "" {
 			_, options := index.whole.Group()
 			index.options = slices.DeleteFunc(index.options, func(option sqltext.Tokens) bool { return option.HasPrefix("USING", "HASH") }) // MariaDB's unique key of any length
 			text = strings.TrimSpace(index.whole.UpTo(options).Text() + " " + s.indexOptions(index))
@@ -183,7 +183,7 @@ func (s *shaper) whyUnpartitioned() string {
 		return "weft creates none in " + s.family.Name
 	case p.is("SYSTEM_TIME"):
 		return "they belong to system versioning"
-	case !s.isMariaDB() && p.is("LIST") && slices.ContainsFunc(p.parts, partition.takesAll):
+	case !s.IsMariaDB() && p.is("LIST") && slices.ContainsFunc(p.parts, partition.takesAll):
 		return "MySQL has no DEFAULT partition"
 	case s.table.KeepsOldRows && p.hasBounds():
 		return "it keeps rows that the source has deleted, and these may lack a partition"

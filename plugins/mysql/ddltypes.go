@@ -11,6 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // Limits of types.
@@ -48,12 +50,12 @@ func (d ddl) TypeOf(c plugins.Column, inKey bool) sqlddl.Type {
 	case plugins.KindTimestamp:
 		return sqlddl.Type{Name: withSecondDigits("datetime", c), Limit: "instants become times in the job's zone (UTC by default), because timestamp ends in 2038; " + years}
 	case plugins.KindJSON:
-		return sqlddl.Type{Name: "json", Limit: pick.If(d.jsonIsText, "JSON that is nested 32 deep makes dirty rows",
+		return sqlddl.Type{Name: "json", Limit: pick.If(d.JsonIsText, "JSON that is nested 32 deep makes dirty rows",
 			"the server sorts keys, keeps one of equal keys, and rounds long numbers; JSON that is nested over 100 deep makes dirty rows")}
 	}
 	t := sqlddl.Type{Name: pick.If(c.Length > 0 && c.Length <= maxVarchar, fmt.Sprintf("varchar(%d)", c.Length), "longtext")}
 	if inKey {
-		t.Collation = d.binaryCollation
+		t.Collation = d.BinaryCollation
 		t.Limit = pick.If(t.Collation == "utf8mb4_bin", "keys that differ only in trailing spaces count as duplicates", "")
 	}
 	return t
@@ -68,17 +70,17 @@ func (d ddl) parse(declared string) (c columnInfo) {
 	name, numbers := sqlddl.SplitType(declared)
 	numbers = append(numbers, 0, 0)
 	words := strings.Fields(strings.Replace(name, "character varying", "varchar", 1) + " .")
-	c.SourceType, c.dataType, c.unsigned = declared, cmp.Or(typeSynonyms[words[0]], words[0]), slices.Contains(words, "unsigned") || slices.Contains(words, "zerofill")
+	c.SourceType, c.dataType, c.unsigned = declared, cmp.Or(serverfacts.TypeSynonyms[words[0]], words[0]), slices.Contains(words, "unsigned") || slices.Contains(words, "zerofill")
 	size := numbers[0]
 	switch c.dataType {
 	case "json":
-		c.dataType = pick.If(d.jsonIsText, "longtext", "json")
+		c.dataType = pick.If(d.JsonIsText, "longtext", "json")
 	case "decimal", "numeric":
 		size = cmp.Or(size, 10)
 	case "bit", "char", "binary":
 		size = cmp.Or(size, 1)
 	}
-	c.octets = cmp.Or(largeTypeBytes[c.dataType], size)
+	c.octets = cmp.Or(serverfacts.LargeTypeBytes[c.dataType], size)
 	c.setKind(size, size, numbers[1], size)
 	c.Kind = d.zone.kindOf(c.Kind)
 	return c
@@ -90,7 +92,7 @@ func (d ddl) Parse(declared string) plugins.Column { return d.parse(declared).Co
 // Covers implements sqlddl.Dialect.
 func (d ddl) Covers(wide, narrow string) bool {
 	w, n := d.parse(wide), d.parse(narrow)
-	isLarge := func(c columnInfo) bool { return largeTypeBytes[c.dataType] > 0 }
+	isLarge := func(c columnInfo) bool { return serverfacts.LargeTypeBytes[c.dataType] > 0 }
 	switch {
 	case sqlddl.SameType(wide, narrow):
 		return true
@@ -122,12 +124,12 @@ func (d ddl) Default(c sqlddl.Column, def plugins.Default) string {
 		}
 		if isFloat := parsed.Kind == plugins.KindFloat32 || parsed.Kind == plugins.KindFloat64; isFloat && text[0] == '\'' { // NaN
 			text = ""
-		} else if largeTypeBytes[parsed.dataType] > 0 && !d.takesLargeLiterals {
-			text = pick.If(d.takesExpressions, "("+text+")", "")
+		} else if serverfacts.LargeTypeBytes[parsed.dataType] > 0 && !d.TakesLargeLiterals {
+			text = pick.If(d.TakesExpressions, "("+text+")", "")
 		}
 	case def.IsNow && (parsed.dataType == "datetime" || parsed.dataType == "timestamp"):
 		text = now
-	case def.IsNow && d.takesExpressions:
+	case def.IsNow && d.TakesExpressions:
 		text = "(" + pick.If(parsed.dataType == "date", "CURRENT_DATE", withSecondDigits("CURRENT_TIME", parsed.Column)) + ")"
 	}
 	if def.UpdatesToNow && (parsed.dataType == "datetime" || parsed.dataType == "timestamp") {
@@ -140,7 +142,7 @@ func (d ddl) Default(c sqlddl.Column, def plugins.Default) string {
 func (d ddl) ClockSQL(column plugins.Column, c sqlddl.Clock) string {
 	digits := min(c.Digits, sqlddl.SecondDigits(column))
 	switch isWallClock := column.Kind == plugins.KindDatetime; {
-	case !d.takesExpressions:
+	case !d.TakesExpressions:
 	case c.IsUTC && (column.Kind == plugins.KindDate || isWallClock && c.IsDate):
 		return "(utc_date())"
 	case c.IsUTC && column.Kind == plugins.KindTime:
@@ -168,7 +170,7 @@ func (d ddl) Adapt(ctx context.Context, query sqlddl.Query, source *plugins.Defi
 		ok, isKnown := accepted[expression]
 		if !isKnown && err == nil {
 			_, refusal := query(ctx, "SELECT "+expression+" FROM DUAL WHERE FALSE")
-			if ok = refusal == nil; !ok && serverErrorOf(refusal) == nil {
+			if ok = refusal == nil; !ok && wire.ServerErrorOf(refusal) == nil {
 				err = refusal
 			}
 			accepted[expression] = ok
@@ -185,10 +187,10 @@ func (d ddl) Adapt(ctx context.Context, query sqlddl.Query, source *plugins.Defi
 		if !slices.Contains(lacked, collation) {
 			lacked = append(lacked, collation)
 		}
-		return d.binaryCollation
+		return d.BinaryCollation
 	}
 	source.Collation = adapt(source.Collation)
-	isOther := source.Product != d.product
+	isOther := source.Product != d.Product
 	for i := range source.Columns {
 		c := &source.Columns[i]
 		c.Collation = adapt(c.Collation)
@@ -209,7 +211,7 @@ func (d ddl) Adapt(ctx context.Context, query sqlddl.Query, source *plugins.Defi
 	})
 	found = append(found, d.adaptRules(source)...)
 	if lacked != nil {
-		found = append(found, sqlddl.Warning("", "the target lacks the collation %s: texts in keys and rules are compared by their bytes (%s)", sqlconn.ShortList(lacked), d.binaryCollation))
+		found = append(found, sqlddl.Warning("", "the target lacks the collation %s: texts in keys and rules are compared by their bytes (%s)", sqlconn.ShortList(lacked), d.BinaryCollation))
 	}
 	return found, err
 }
@@ -224,7 +226,7 @@ func (ddl) NearestCollation(ctx context.Context, query sqlddl.Query, lacked stri
 	for _, rules := range []string{"uca1400_" + padding + accents, "0900_" + accents, "unicode_520", "general"} {
 		name := "utf8mb4_" + rules + "_ci"
 		_, err := query(ctx, "SELECT CONVERT('' USING utf8mb4) COLLATE "+name)
-		if serverErrorOf(err) == nil {
+		if wire.ServerErrorOf(err) == nil {
 			return name, err
 		}
 	}

@@ -7,36 +7,37 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // binaryDecode chooses, once per column, how values of the binary protocol
 // are decoded into the kind of the column ("Binary Protocol Value").
-func binaryDecode(d columnDefinition, c plugins.Column) func(*resultColumn, *plugins.Vector, []byte, int) decodeResult {
-	switch d.typ {
-	case typeTiny:
-		return pick.If(d.unsigned(), binaryUint8, binaryInt8)
-	case typeShort, typeYear:
-		return pick.If(d.unsigned() || d.typ == typeYear, binaryUint16, binaryInt16)
-	case typeLong, typeInt24:
-		return pick.If(d.unsigned(), binaryUint32, binaryInt32)
-	case typeLongLong:
+func binaryDecode(d wire.ColumnDefinition, c plugins.Column) func(*resultColumn, *plugins.Vector, []byte, int) decodeResult {
+	switch d.Type {
+	case wire.TypeTiny:
+		return pick.If(d.Unsigned(), binaryUint8, binaryInt8)
+	case wire.TypeShort, wire.TypeYear:
+		return pick.If(d.Unsigned() || d.Type == wire.TypeYear, binaryUint16, binaryInt16)
+	case wire.TypeLong, wire.TypeInt24:
+		return pick.If(d.Unsigned(), binaryUint32, binaryInt32)
+	case wire.TypeLongLong:
 		return binaryInt64
-	case typeFloat:
+	case wire.TypeFloat:
 		return binaryFloat32
-	case typeDouble:
+	case wire.TypeDouble:
 		return binaryFloat64
-	case typeDate, typeDatetime, typeTimestamp:
+	case wire.TypeDate, wire.TypeDatetime, wire.TypeTimestamp:
 		return binaryDatetime
-	case typeTime:
+	case wire.TypeTime:
 		return binaryTime
 	}
-	return lengthDecode(c.Kind, d.typ)
+	return lengthDecode(c.Kind, d.Type)
 }
 
 // lengthDecode decodes what both protocols send as a length-encoded string.
 func lengthDecode(kind plugins.Kind, typ byte) func(*resultColumn, *plugins.Vector, []byte, int) decodeResult {
 	switch {
-	case typ == typeBit:
+	case typ == wire.TypeBit:
 		return lengthBit
 	case kind == plugins.KindDecimal:
 		return lengthDecimal
@@ -125,7 +126,7 @@ func lengthEncodedField(p []byte, i int) (from, end int) {
 	if i < len(p) && p[i] <= 250 { // nearly always
 		from, end = i+1, i+1+int(p[i])
 	} else {
-		n, next := lengthEncodedInt(p, i)
+		n, next := wire.LengthEncodedInt(p, i)
 		if next < 0 {
 			return 0, malformed
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/rowblock"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // decodeBlock decodes rows of the binary protocol that are complete in the buffer. It returns
@@ -51,15 +52,15 @@ func (d *decoder) decodeBlock(in *packetReader, b *plugins.Batch, constants []sq
 func (d *decoder) decodeColumn(column int, v *plugins.Vector) bool {
 	block, c := &d.block, &d.columns[column]
 	switch {
-	case c.typ == typeLongLong:
+	case c.Type == wire.TypeLongLong:
 		return d.decodeInts(column, 8, false, v)
-	case c.typ == typeLong || c.typ == typeInt24:
-		return d.decodeInts(column, 4, c.unsigned(), v)
-	case (c.typ == typeDatetime || c.typ == typeTimestamp) && !v.InData() && v.Kind != plugins.KindDate:
+	case c.Type == wire.TypeLong || c.Type == wire.TypeInt24:
+		return d.decodeInts(column, 4, c.Unsigned(), v)
+	case (c.Type == wire.TypeDatetime || c.Type == wire.TypeTimestamp) && !v.InData() && v.Kind != plugins.KindDate:
 		return d.findFields(column) && c.appendDatetimes(block, v)
-	case v.Kind == plugins.KindDecimal && c.typ == typeNewDecimal:
+	case v.Kind == plugins.KindDecimal && c.Type == wire.TypeNewDecimal:
 		return d.findFields(column) && c.appendDecimals(block, v)
-	case c.typ == typeDate || c.typ == typeDatetime || c.typ == typeTimestamp || c.typ == typeTime: // zeroKeep makes texts of them
+	case c.Type == wire.TypeDate || c.Type == wire.TypeDatetime || c.Type == wire.TypeTimestamp || c.Type == wire.TypeTime: // zeroKeep makes texts of them
 	case v.Kind == plugins.KindString || v.Kind == plugins.KindJSON:
 		return d.findFields(column) && block.AppendTexts(v)
 	}

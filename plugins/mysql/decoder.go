@@ -5,6 +5,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // decodeResult is where decoding of a value ended: the index after it, or a
@@ -37,7 +38,7 @@ var refusals = map[decodeResult]sqlread.Refusal{
 
 // resultColumn is one column of a result.
 type resultColumn struct {
-	columnDefinition
+	wire.ColumnDefinition
 	// column is what the reader delivers it as.
 	column plugins.Column
 	// batchIndex is its place in the batch; -1 for a key column that is only read
@@ -71,9 +72,9 @@ func newDecoder(columns []resultColumn, keys int, text bool) *decoder {
 	d.unselected = make([]plugins.Vector, len(columns))
 	for i := range columns {
 		c := &columns[i]
-		c.decode = binaryDecode(c.columnDefinition, c.column)
+		c.decode = binaryDecode(c.ColumnDefinition, c.column)
 		if text {
-			c.decode = textDecode(c.columnDefinition, c.column)
+			c.decode = textDecode(c.ColumnDefinition, c.column)
 		}
 	}
 	return d
@@ -164,10 +165,10 @@ func (d *decoder) Key(p []byte) (sqlread.Tuple, error) {
 		var v plugins.Vector
 		v.Reset(c.column.Kind)
 		if i > len(p) {
-			return nil, fmt.Errorf("read key column %s: the row ends before it", c.name)
+			return nil, fmt.Errorf("read key column %s: the row ends before it", c.Name)
 		}
 		if i = c.decode(&c, &v, p, i); i < 0 || v.Len() != 1 || v.IsNull(0) {
-			return nil, fmt.Errorf("read key column %s: no value that could be a position", c.name)
+			return nil, fmt.Errorf("read key column %s: no value that could be a position", c.Name)
 		}
 		key = append(key, formatKeyValue(&v, c.column.Scale))
 	}
@@ -176,7 +177,7 @@ func (d *decoder) Key(p []byte) (sqlread.Tuple, error) {
 
 // asText returns a copy of c that decodes dates, including zero dates, as text.
 func (c resultColumn) asText() resultColumn {
-	if c.typ == typeDate || c.typ == typeDatetime || c.typ == typeTimestamp {
+	if c.Type == wire.TypeDate || c.Type == wire.TypeDatetime || c.Type == wire.TypeTimestamp {
 		c.column.Kind = plugins.KindString
 	}
 	return c

@@ -6,15 +6,16 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // wireTypes are the types that the fuzzed rows have, in turn.
-var wireTypes = []columnDefinition{
-	{name: "a", typ: typeLongLong}, {name: "b", typ: typeTiny, flags: flagUnsigned}, {name: "c", typ: typeShort}, {name: "d", typ: typeLong},
-	{name: "e", typ: typeFloat}, {name: "f", typ: typeDouble}, {name: "g", typ: typeNewDecimal, length: 14, decimals: 2},
-	{name: "h", typ: typeDate, charset: charsetBinary}, {name: "i", typ: typeDatetime, decimals: 6}, {name: "j", typ: typeTime, decimals: 3},
-	{name: "k", typ: typeVarString, charset: 45, length: 100}, {name: "l", typ: typeBlob, charset: charsetBinary}, {name: "m", typ: typeBit, length: 17},
-	{name: "n", typ: typeJSON, charset: charsetBinary}, {name: "o", typ: typeYear}, {name: "p", typ: typeTimestamp}, {name: "q", typ: typeNull},
+var wireTypes = []wire.ColumnDefinition{
+	{Name: "a", Type: wire.TypeLongLong}, {Name: "b", Type: wire.TypeTiny, Flags: wire.FlagUnsigned}, {Name: "c", Type: wire.TypeShort}, {Name: "d", Type: wire.TypeLong},
+	{Name: "e", Type: wire.TypeFloat}, {Name: "f", Type: wire.TypeDouble}, {Name: "g", Type: wire.TypeNewDecimal, Length: 14, Decimals: 2},
+	{Name: "h", Type: wire.TypeDate, Charset: wire.CharsetBinary}, {Name: "i", Type: wire.TypeDatetime, Decimals: 6}, {Name: "j", Type: wire.TypeTime, Decimals: 3},
+	{Name: "k", Type: wire.TypeVarString, Charset: 45, Length: 100}, {Name: "l", Type: wire.TypeBlob, Charset: wire.CharsetBinary}, {Name: "m", Type: wire.TypeBit, Length: 17},
+	{Name: "n", Type: wire.TypeJSON, Charset: wire.CharsetBinary}, {Name: "o", Type: wire.TypeYear}, {Name: "p", Type: wire.TypeTimestamp}, {Name: "q", Type: wire.TypeNull},
 }
 
 func fuzzDecoder(text bool, zero zeroPolicy) (*decoder, []plugins.Column) {
@@ -23,7 +24,7 @@ func fuzzDecoder(text bool, zero zeroPolicy) (*decoder, []plugins.Column) {
 	for i, d := range wireTypes {
 		c := columnOf(d, zero)
 		plan = append(plan, c)
-		columns = append(columns, resultColumn{columnDefinition: d, column: c, batchIndex: i, zero: zero})
+		columns = append(columns, resultColumn{ColumnDefinition: d, column: c, batchIndex: i, zero: zero})
 	}
 	return newDecoder(columns, 1, text), plan
 }
@@ -70,11 +71,11 @@ func FuzzRow(f *testing.F) {
 func FuzzDefinition(f *testing.F) {
 	f.Add([]byte("\x03def\x01s\x01t\x01t\x02id\x02id\x0c\x3f\x00\x14\x00\x00\x00\x08\x03\x42\x00\x00\x00"))
 	f.Fuzz(func(t *testing.T, p []byte) {
-		d, err := parseDefinition(p)
+		d, err := wire.ParseDefinition(p)
 		if err == nil && columnOf(d, zeroNull).Kind == plugins.KindInvalid {
 			t.Errorf("%+v has no kind", d)
 		}
-		_ = parseError(p)
+		_ = wire.ParseError(p)
 		_, _ = endOfRows(p, len(p))
 	})
 }
@@ -113,7 +114,7 @@ func TestLengthAt(t *testing.T) {
 		{[]byte{250}, 250, 1}, {[]byte{251}, 0, -1}, {[]byte{252, 1, 2}, 513, 3}, {[]byte{252, 1}, 0, -1}, {[]byte{253, 1, 0, 1}, 65537, 4},
 		{[]byte{254, 0, 0, 0, 1, 0, 0, 0, 0}, 1 << 24, 9}, {huge, 0, -1}, {nil, 0, -1}, {[]byte{255}, 0, -1},
 	} {
-		if n, next := lengthEncodedInt(c.p, 0); n != c.n || next != c.next {
+		if n, next := wire.LengthEncodedInt(c.p, 0); n != c.n || next != c.next {
 			t.Errorf("%v: %d, %d; want %d, %d", c.p, n, next, c.n, c.next)
 		}
 	}

@@ -5,22 +5,23 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // textDecode chooses, once per column, how values of the text protocol are
 // decoded. It serves servers and proxies that know no prepared statements.
-func textDecode(d columnDefinition, c plugins.Column) func(*resultColumn, *plugins.Vector, []byte, int) decodeResult {
-	switch d.typ {
-	case typeTiny, typeShort, typeLong, typeInt24, typeLongLong, typeYear:
+func textDecode(d wire.ColumnDefinition, c plugins.Column) func(*resultColumn, *plugins.Vector, []byte, int) decodeResult {
+	switch d.Type {
+	case wire.TypeTiny, wire.TypeShort, wire.TypeLong, wire.TypeInt24, wire.TypeLongLong, wire.TypeYear:
 		return textInteger
-	case typeFloat, typeDouble:
+	case wire.TypeFloat, wire.TypeDouble:
 		return textFloat
-	case typeDate, typeDatetime, typeTimestamp:
+	case wire.TypeDate, wire.TypeDatetime, wire.TypeTimestamp:
 		return textDatetime
-	case typeTime:
+	case wire.TypeTime:
 		return textTime
 	}
-	return lengthDecode(c.Kind, d.typ)
+	return lengthDecode(c.Kind, d.Type)
 }
 
 func textInteger(c *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
@@ -70,10 +71,10 @@ func textDatetime(c *resultColumn, v *plugins.Vector, p []byte, i int) decodeRes
 		return malformed
 	}
 	text := p[from:end]
-	var t civilTime
-	ok := cutNumber(&text, 4, &t.year) && cutByte(&text, '-') && cutNumber(&text, 2, &t.month) && cutByte(&text, '-') && cutNumber(&text, 2, &t.day)
+	var t wire.CivilTime
+	ok := cutNumber(&text, 4, &t.Year) && cutByte(&text, '-') && cutNumber(&text, 2, &t.Month) && cutByte(&text, '-') && cutNumber(&text, 2, &t.Day)
 	if ok && len(text) > 0 {
-		ok = cutByte(&text, ' ') && cutNumber(&text, 2, &t.hour) && cutMinuteSecond(&text, &t)
+		ok = cutByte(&text, ' ') && cutNumber(&text, 2, &t.Hour) && cutMinuteSecond(&text, &t)
 	}
 	if !ok || len(text) > 0 {
 		return noDate
@@ -93,29 +94,29 @@ func textTime(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult 
 	if len(text) > 2 && text[2] != ':' {
 		width = 3
 	}
-	var t civilTime
-	if !cutNumber(&text, width, &t.hour) || !cutMinuteSecond(&text, &t) || len(text) > 0 {
+	var t wire.CivilTime
+	if !cutNumber(&text, width, &t.Hour) || !cutMinuteSecond(&text, &t) || len(text) > 0 {
 		return noDate
 	}
-	micros := int64(t.hour*3600+t.minute*60+t.second)*microsPerSecond + int64(t.micros)
+	micros := int64(t.Hour*3600+t.Minute*60+t.Second)*microsPerSecond + int64(t.Micros)
 	v.AppendInt(pick.If(negative, -micros, micros))
 	return end
 }
 
 // cutMinuteSecond takes :mm:ss[.ffffff] off the front of text.
-func cutMinuteSecond(text *[]byte, t *civilTime) bool {
-	if !cutByte(text, ':') || !cutNumber(text, 2, &t.minute) || !cutByte(text, ':') || !cutNumber(text, 2, &t.second) {
+func cutMinuteSecond(text *[]byte, t *wire.CivilTime) bool {
+	if !cutByte(text, ':') || !cutNumber(text, 2, &t.Minute) || !cutByte(text, ':') || !cutNumber(text, 2, &t.Second) {
 		return false
 	}
 	if !cutByte(text, '.') {
 		return true
 	}
 	digits := len(*text)
-	if digits == 0 || digits > 6 || !cutNumber(text, digits, &t.micros) {
+	if digits == 0 || digits > 6 || !cutNumber(text, digits, &t.Micros) {
 		return false
 	}
 	for ; digits < 6; digits++ {
-		t.micros *= 10
+		t.Micros *= 10
 	}
 	return true
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // zeroPolicy says what happens to MySQL's zero dates: '0000-00-00' and days
@@ -58,43 +59,43 @@ func binaryDatetime(c *resultColumn, v *plugins.Vector, p []byte, i int) decodeR
 	if n > len(f) || n != 0 && n != 4 && n != 7 && n != 11 {
 		return malformed
 	}
-	var t civilTime
+	var t wire.CivilTime
 	if n >= 4 {
-		t.year, t.month, t.day = int(binary.LittleEndian.Uint16(f)), int(f[2]), int(f[3])
+		t.Year, t.Month, t.Day = int(binary.LittleEndian.Uint16(f)), int(f[2]), int(f[3])
 	}
 	if n >= 7 {
-		t.hour, t.minute, t.second = int(f[4]), int(f[5]), int(f[6])
+		t.Hour, t.Minute, t.Second = int(f[4]), int(f[5]), int(f[6])
 	}
 	if n == 11 {
-		t.micros = int(binary.LittleEndian.Uint32(f[7:]))
+		t.Micros = int(binary.LittleEndian.Uint32(f[7:]))
 	}
 	return c.appendCivilTime(v, t, i+1+n)
 }
 
 // appendCivilTime appends t in the kind of the column. next is what to return if
 // all is well.
-func (c *resultColumn) appendCivilTime(v *plugins.Vector, t civilTime, next decodeResult) decodeResult {
+func (c *resultColumn) appendCivilTime(v *plugins.Vector, t wire.CivilTime, next decodeResult) decodeResult {
 	if c.column.Kind == plugins.KindString { // zeroKeep
-		v.Data = t.appendText(v.Data, c.typ, c.decimals)
+		v.Data = t.AppendText(v.Data, c.Type, c.Decimals)
 		v.EndValue()
 		return next
 	}
-	isZero := t.month == 0 || t.day == 0
-	if isZero && c.zero == zeroOnlyNull && t.year+t.month+t.day > 0 {
+	isZero := t.Month == 0 || t.Day == 0
+	if isZero && c.zero == zeroOnlyNull && t.Year+t.Month+t.Day > 0 {
 		return partialDate
 	}
 	if isZero && c.zero != zeroSpecial {
 		return c.appendZero(v, next)
 	}
-	if t.month > 12 || t.day > 31 || t.hour > 23 || t.minute > 59 || t.second > 59 || t.micros >= microsPerSecond {
+	if t.Month > 12 || t.Day > 31 || t.Hour > 23 || t.Minute > 59 || t.Second > 59 || t.Micros >= microsPerSecond {
 		return noDate
 	}
 	var days int64
 	switch {
-	case !isZero && t.day <= plugins.DaysIn(t.year, t.month):
-		days = plugins.DaysOf(t.year, t.month, t.day)
-	case c.zero == zeroSpecial && t.year <= 9999:
-		days = special.DaysOf(t.year, t.month, t.day)
+	case !isZero && t.Day <= plugins.DaysIn(t.Year, t.Month):
+		days = plugins.DaysOf(t.Year, t.Month, t.Day)
+	case c.zero == zeroSpecial && t.Year <= 9999:
+		days = special.DaysOf(t.Year, t.Month, t.Day)
 	default:
 		return noDate
 	}
@@ -102,7 +103,7 @@ func (c *resultColumn) appendCivilTime(v *plugins.Vector, t civilTime, next deco
 		v.AppendInt(days)
 		return next
 	}
-	v.AppendInt(days*microsPerDay + int64(t.hour*3600+t.minute*60+t.second)*microsPerSecond + int64(t.micros))
+	v.AppendInt(days*microsPerDay + int64(t.Hour*3600+t.Minute*60+t.Second)*microsPerSecond + int64(t.Micros))
 	return next
 }
 

@@ -16,6 +16,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 var _ sqlread.TableDefiner = (*Reader)(nil)
@@ -36,7 +38,7 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 	var tableType, version string
 	var zone serverZone
 	sqlconn.Scan(row, &d.Schema, &d.Name, &tableType, &d.Comment, &d.Collation, &version, &zone.name, &zone.ofSystem)
-	d.Product = flavorOf(version).product
+	d.Product = serverfacts.FlavorOf(version).Product
 	isView := strings.Contains(tableType, "VIEW")
 
 	columns, err := readColumns(ctx, conn.query, t, allFields)
@@ -52,7 +54,7 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 	}
 	server := familyOf(version)
 	shown, err := showTable(ctx, conn.query, t, server)
-	if isServerError(err, errTableDenied) {
+	if wire.IsServerError(err, wire.ErrTableDenied) {
 		omission.Add(&d.Definition, plugins.Omission{Kind: omission.PrimaryKey,
 			Text: "primary key, indexes and defaults: the account has privileges only on columns of the table"})
 		for i, c := range columns {
@@ -100,7 +102,7 @@ func (r *Reader) readStoredInZone(ctx context.Context, conn *catalogConn, t sqlc
 	sample := "SELECT " + strings.Join(areEqual, " AND ") + " AS is_equal FROM " + t.Quoted(quotes)
 	rows, err := conn.queryInZone(ctx, zone.name, fmt.Sprintf("SELECT 1 FROM ((%[1]s LIMIT %[2]d) UNION ALL (%[1]s ORDER BY %[3]s LIMIT %[2]d)) sample WHERE NOT is_equal LIMIT 1",
 		sample, sampledRows, cmp.Or(strings.Join(order, ", "), "NULL")))
-	if p.hasOtherZone = len(rows) > 0 || serverErrorOf(err) != nil && !isLockConflict(err); p.hasOtherZone {
+	if p.hasOtherZone = len(rows) > 0 || wire.ServerErrorOf(err) != nil && !isLockConflict(err); p.hasOtherZone {
 		return nil
 	}
 	return err

@@ -10,6 +10,7 @@ import (
 	library "github.com/go-mysql-org/go-mysql/mysql"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // dial connects and logs in, for readers and writers. The caller limits ctx to s.ConnectTimeout.
@@ -24,15 +25,15 @@ func dial(ctx context.Context, s sqlconn.Login, configure client.Option) (*clien
 // orWithoutTLS connects again without TLS if the server lacks it and the job allows that.
 func orWithoutTLS[T any](s sqlconn.Login, connect func(sqlconn.Login) (T, error)) (T, error) {
 	conn, err := connect(s)
-	if err != nil && !s.AllowPlaintext && lacksTLS(err) {
+	if err != nil && !s.AllowPlaintext && wire.LacksTLS(err) {
 		return conn, s.ExplainTLS(err)
 	}
-	if err == nil || s.TLS == nil || !s.AllowPlaintext || !lacksTLS(err) && !mayLackTLS(err) {
+	if err == nil || s.TLS == nil || !s.AllowPlaintext || !wire.LacksTLS(err) && !wire.MayLackTLS(err) {
 		return conn, err
 	}
 	s.TLS = nil
 	conn, plain := connect(s)
-	if plain == nil || lacksTLS(err) {
+	if plain == nil || wire.LacksTLS(err) {
 		return conn, plain
 	}
 	return conn, err

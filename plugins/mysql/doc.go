@@ -60,6 +60,10 @@
 // Values are checked against the declared types before they are sent, because the
 // server rounds and cuts some of them without a warning.
 //
+// # The binary log
+//
+// Package binlog reads it, over the connections that logsource.go and logconn.go lend to it.
+//
 // # Tests
 //
 // Every type, key and failure is tested against a real MariaDB and, where one

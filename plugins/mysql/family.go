@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // family says how a relative differs from MySQL. The zero value is MySQL or MariaDB.
@@ -60,7 +61,7 @@ func familyOf(version string) family {
 
 // familyFrom reads the answer to versionQuery.
 func familyFrom(row []string, err error) (family, error) {
-	if e := serverErrorOf(err); e != nil && (strings.HasPrefix(e.Message, "ORA-") || strings.HasPrefix(e.Message, "OBE-")) {
+	if e := wire.ServerErrorOf(err); e != nil && (strings.HasPrefix(e.Message, "ORA-") || strings.HasPrefix(e.Message, "OBE-")) {
 		return family{}, sqlconn.Fatal("", plugins.ReasonConfig, "use a tenant in MySQL mode", "the server is OceanBase in Oracle mode, which has another SQL")
 	}
 	if err != nil {

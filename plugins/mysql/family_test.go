@@ -3,6 +3,8 @@ package mysql
 import (
 	"strings"
 	"testing"
+
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 func TestFamilies(t *testing.T) {
@@ -15,7 +17,7 @@ func TestFamilies(t *testing.T) {
 			t.Errorf("%s: got %+v, want %q", version, f, want)
 		}
 	}
-	_, err := familyFrom(nil, parseError([]byte("\xff\x84\x03#42000ORA-00900: You have an error in your SQL syntax")))
+	_, err := familyFrom(nil, wire.ParseError([]byte("\xff\x84\x03#42000ORA-00900: You have an error in your SQL syntax")))
 	if err == nil || !strings.Contains(err.Error(), "Oracle mode") {
 		t.Errorf("got %v, want a refusal of the Oracle mode", err)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
 )
 
 // This file has all SQL that reads foreign keys from information_schema. The other files derive their views from
@@ -33,7 +34,7 @@ var (
 )
 
 // viewFor returns the cheapest view that has the details of a scope.
-func viewFor(scope sqlcatalog.KeyScope, server flavor) keyView {
+func viewFor(scope sqlcatalog.KeyScope, server serverfacts.Flavor) keyView {
 	switch {
 	case scope.Has(sqlcatalog.WithColumns | sqlcatalog.WithActions):
 		both := keyColumnsView
@@ -42,7 +43,7 @@ func viewFor(scope sqlcatalog.KeyScope, server flavor) keyView {
 		return both
 	case scope.Has(sqlcatalog.WithActions):
 		return keyActionsView
-	case scope.Has(sqlcatalog.WithColumns) || server.isMariaDB():
+	case scope.Has(sqlcatalog.WithColumns) || server.IsMariaDB():
 		return keyColumnsView
 	}
 	return keyActionsView
@@ -70,7 +71,7 @@ func (v keyView) where(scope sqlcatalog.KeyScope) (condition string, args []any)
 
 // readForeignKeys returns the keys of a scope that the account can see. server matters only to a scope that asks for neither
 // columns nor actions.
-func readForeignKeys(ctx context.Context, query sqlcatalog.Query, server flavor, scope sqlcatalog.KeyScope) (sqlcatalog.ForeignKeys, error) {
+func readForeignKeys(ctx context.Context, query sqlcatalog.Query, server serverfacts.Flavor, scope sqlcatalog.KeyScope) (sqlcatalog.ForeignKeys, error) {
 	view := viewFor(scope, server)
 	fields := []string{view.childSchema, "k.table_name, k.constraint_name", view.parentSchema, "k.referenced_table_name", view.columns, view.actions}
 	if scope.Has(sqlcatalog.WithSession) {
@@ -101,7 +102,7 @@ func actionOf(rule string) sqlcatalog.Action {
 
 // targetForeignKeys implements sqldb.System.ForeignKeys.
 func targetForeignKeys(ctx context.Context, c sqldb.Conn, scope sqlcatalog.KeyScope) (sqlcatalog.ForeignKeys, error) {
-	var server flavor
+	var server serverfacts.Flavor
 	if s, ok := c.(*writeSession); ok {
 		server = s.flavor
 	}

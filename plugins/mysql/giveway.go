@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 var _ sqlread.QueueProber = (*Reader)(nil)
@@ -22,7 +23,7 @@ func (r *Reader) HasQueue(ctx context.Context, s sqlread.Split) (bool, error) {
 	default: // the server might run a subquery
 		_, err = r.definitions(ctx, r.Job.Statement(s, r.Setup.Columns, nil))
 	}
-	if isServerError(err, errLockWait) {
+	if wire.IsServerError(err, wire.ErrLockWait) {
 		return true, nil
 	}
 	return false, r.noteFailure(ctx, err)

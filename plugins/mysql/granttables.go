@@ -8,6 +8,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // This file reads the privileges of other accounts from the grant tables. SHOW GRANTS and information_schema show them only
@@ -22,7 +24,7 @@ var globalColumns = []string{"Select_priv", "Insert_priv", "Update_priv", "Delet
 // grantTables reads the grant tables of one server.
 type grantTables struct {
 	query  sqlschema.Query
-	flavor flavor
+	flavor serverfacts.Flavor
 }
 
 // missingGrants returns the statements that let an account read the grant tables; nothing if it may.
@@ -30,7 +32,7 @@ func (g grantTables) missingGrants(ctx context.Context, a *account) (statements 
 	if a.has("SELECT", "mysql", "") {
 		return nil, nil
 	}
-	for _, table := range []string{"user", "db", "tables_priv", "columns_priv", "procs_priv", g.flavor.roleTable} {
+	for _, table := range []string{"user", "db", "tables_priv", "columns_priv", "procs_priv", g.flavor.RoleTable} {
 		if table == "" {
 			continue
 		}
@@ -40,7 +42,7 @@ func (g grantTables) missingGrants(ctx context.Context, a *account) (statements 
 			privilege += " (" + columns + ")"
 		}
 		_, err := g.query(ctx, "SELECT "+columns+" FROM mysql."+table+" LIMIT 0")
-		if isServerError(err, errTableDenied, errDatabaseDenied, errColumnDenied) {
+		if wire.IsServerError(err, wire.ErrTableDenied, wire.ErrDatabaseDenied, wire.ErrColumnDenied) {
 			statements = append(statements, "GRANT "+privilege+" ON mysql."+table+" TO "+a.quoted)
 		} else if err != nil {
 			return nil, err
@@ -131,11 +133,11 @@ func (g grantTables) all(ctx context.Context) ([]storedGrant, error) {
 // withRoles returns a quoted account and all roles that it has, also through other roles.
 func (g grantTables) withRoles(ctx context.Context, quoted string) ([]string, error) {
 	grantees := []string{quoted}
-	if g.flavor.roleTable == "" {
+	if g.flavor.RoleTable == "" {
 		return grantees, nil
 	}
-	columns := pick.If(g.flavor.isMariaDB(), "user, host, role, ''", "to_user, to_host, from_user, from_host")
-	rows, err := g.query(ctx, "SELECT "+columns+" FROM mysql."+g.flavor.roleTable)
+	columns := pick.If(g.flavor.IsMariaDB(), "user, host, role, ''", "to_user, to_host, from_user, from_host")
+	rows, err := g.query(ctx, "SELECT "+columns+" FROM mysql."+g.flavor.RoleTable)
 	for i := 0; i < len(grantees); i++ {
 		for _, row := range rows {
 			member, role := quoteAccount(sqlconn.Text(row[0]), sqlconn.Text(row[1])), quoteAccount(sqlconn.Text(row[2]), sqlconn.Text(row[3]))

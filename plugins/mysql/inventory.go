@@ -10,6 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 var _ inventory.Lister = (*Reader)(nil)
@@ -23,16 +25,16 @@ func (r *Reader) ListObjects(ctx context.Context, request inventory.Request) ([]
 	list, err := listObjects(ctx, conn.query, request)
 	if err == nil && request.Part == inventory.Rules && request.Table == "" {
 		hidden, err := listHidden(ctx, conn.query, request.Schema)
-		return append(list, hidden...), wrapError("list privileges", err)
+		return append(list, hidden...), wire.WrapError("list privileges", err)
 	}
 	if err != nil || request.Part != inventory.Contents {
-		return list, wrapError("list objects", err)
+		return list, wire.WrapError("list objects", err)
 	}
 	grants, err := sqlconn.FirstColumn(conn.query(ctx, "SHOW GRANTS"))
 	if !slices.ContainsFunc(grants, grantsTriggers().MatchString) {
 		list = append(list, inventory.Object{Kind: inventory.Unknown, Name: "the source shows its triggers only to an account with the privilege TRIGGER"})
 	}
-	return list, wrapError("list privileges", err)
+	return list, wire.WrapError("list privileges", err)
 }
 
 var grantsTriggers = lazyregexp.New("^GRANT [^`]*(ALL PRIVILEGES|TRIGGER)")
@@ -60,7 +62,7 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		if err != nil {
 			return nil, err
 		}
-		keys, err := readForeignKeys(ctx, query, flavor{}, sqlcatalog.KeysInSchema(r.Schema, r.Table, details))
+		keys, err := readForeignKeys(ctx, query, serverfacts.Flavor{}, sqlcatalog.KeysInSchema(r.Schema, r.Table, details))
 		return append(list, objectsOf(keys)...), err
 	}
 	if r.Part == inventory.Derivations {
@@ -71,12 +73,12 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	if err != nil {
 		return nil, err
 	}
-	server := flavorOf(version)
+	server := serverfacts.FlavorOf(version)
 	if r.Part == inventory.Rules {
 		return withKeys(ruleQueries(server, from), sqlcatalog.WithActions, inventory.RulesOf)
 	}
 	checks := "SELECT 'checks', table_name, constraint_name" + of("table_constraints") + " AND constraint_type = 'CHECK'"
-	if server.showsChecksByTable { // it stores the type json as a check
+	if server.ShowsChecksByTable { // it stores the type json as a check
 		checks = "SELECT 'checks', table_name, constraint_name" + from("check_constraints", "constraint_schema", "table_name") + notOfJSON
 	}
 	statements := []string{
@@ -87,7 +89,7 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		"SELECT 'partitions', table_name" + of("tables") + " AND create_options LIKE '%partitioned%'",
 		checks,
 	}
-	if server.hasSystemVersioning {
+	if server.HasSystemVersioning {
 		statements = append(statements, "SELECT 'system versioning', table_name"+of("tables")+" AND table_type = 'SYSTEM VERSIONED'")
 	}
 	if r.Table == "" {
@@ -99,18 +101,18 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	}
 	if r.Table == "" {
 		events, err := inventory.Collect(ctx, query, []string{"SELECT 'events', '', event_name" + from("events", "event_schema", "")}, args...)
-		if err != nil && serverErrorOf(err) == nil { // a server that refuses this has no scheduler that works
+		if err != nil && wire.ServerErrorOf(err) == nil { // a server that refuses this has no scheduler that works
 			return nil, err
 		}
 		list = append(list, events...)
 	}
-	rows, err := query(ctx, "SELECT table_name, column_name, column_default, extra, collation_name, data_type, "+pick.If(server.showsGeneration, "generation_expression", "''")+of("columns"), args...)
+	rows, err := query(ctx, "SELECT table_name, column_name, column_default, extra, collation_name, data_type, "+pick.If(server.ShowsGeneration, "generation_expression", "''")+of("columns"), args...)
 	for _, row := range rows {
 		var table, name, value, extra, collation, dataType, expression string
 		sqlconn.Scan(row, &table, &name, &value, &extra, &collation, &dataType, &expression)
 		list = append(list, inventory.Object{Kind: inventory.Columns, Table: table, Name: name, Detail: pick.If(collation == "", inventory.NoText, "")})
 		for kind, has := range map[inventory.Kind]bool{inventory.Generated: expression != "",
-			inventory.Defaults:   row[2] != nil && !(server.showsNullAsWord && value == "NULL"),
+			inventory.Defaults:   row[2] != nil && !(server.ShowsNullAsWord && value == "NULL"),
 			inventory.Sequences:  strings.Contains(extra, "auto_increment"),
 			inventory.Enums:      dataType == "enum",
 			inventory.Timestamps: strings.Contains(strings.ToLower(extra), "on update"),

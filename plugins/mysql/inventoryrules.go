@@ -6,11 +6,12 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
 )
 
 // ruleQueries return inventory.Rules, without those of foreign keys. from returns the clauses FROM and WHERE for a view of the
 // catalog, given its columns for the schema and the table.
-func ruleQueries(server flavor, from func(view, schema, table string) string) []string {
+func ruleQueries(server serverfacts.Flavor, from func(view, schema, table string) string) []string {
 	const keyRules = "SELECT '" + string(inventory.KeyRules) + "', table_name, "
 	columns, keys := from("columns", "table_schema", "table_name"), from("statistics", "table_schema", "table_name")
 	statements := []string{
@@ -21,9 +22,9 @@ func ruleQueries(server flavor, from func(view, schema, table string) string) []
 		keyRules + "column_name, '" + inventory.CountsPerGroup + "'" + keys + " GROUP BY table_name, column_name HAVING MIN(seq_in_index) > 1",
 	}
 	switch {
-	case server.showsChecksByTable:
+	case server.ShowsChecksByTable:
 		return append(statements, "SELECT 'checks', table_name, constraint_name, check_clause"+from("check_constraints", "constraint_schema", "table_name"))
-	case server.enforcesChecks && !server.jsonIsText:
+	case server.EnforcesChecks && !server.JsonIsText:
 		return append(statements, "SELECT 'checks', table_name, constraint_name, check_clause"+
 			from("table_constraints JOIN information_schema.check_constraints USING (constraint_schema, constraint_name)", "table_schema", "table_name")+
 			" AND constraint_type = 'CHECK' AND enforced = 'YES'")

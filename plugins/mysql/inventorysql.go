@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // listDefinitions returns inventory.Definitions. Only SHOW CREATE has them completely. It leaves out an object that the
@@ -21,7 +22,7 @@ func listDefinitions(ctx context.Context, query inventory.Query, r inventory.Req
 	}
 	for _, statement := range statements {
 		rows, err := query(ctx, statement+schemaOrDefault, r.Schema)
-		if err != nil && serverErrorOf(err) == nil {
+		if err != nil && wire.ServerErrorOf(err) == nil {
 			return nil, err
 		}
 		for _, row := range rows {
@@ -30,7 +31,7 @@ func listDefinitions(ctx context.Context, query inventory.Query, r inventory.Req
 				continue
 			}
 			shown, err := sqlconn.FirstRow(query(ctx, "SHOW CREATE "+word+" "+sqlconn.Table{Schema: r.Schema, Name: name}.Quoted(quotes)))
-			if err != nil && serverErrorOf(err) == nil {
+			if err != nil && wire.ServerErrorOf(err) == nil {
 				return nil, err
 			}
 			if at := slices.IndexFunc(shown, func(field *string) bool { return strings.HasPrefix(sqlconn.Text(field), "CREATE ") }); at >= 0 {

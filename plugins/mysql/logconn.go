@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/mysql/binlog"
 )
 
 const commandBinlogDump = 0x12
@@ -21,7 +22,7 @@ type logConn struct {
 }
 
 // Dump implements binlog.Server.
-func (s logServer) Dump(ctx context.Context, setup string, request []byte, waits bool) (Dump, error) {
+func (s logServer) Dump(ctx context.Context, setup string, request []byte, waits bool) (binlog.Dump, error) {
 	session := []sessionStatement{{statement: setup}}
 	conn, err := tryAddresses(ctx, s.reader, 0, func(login sqlconn.Login) (*bulkConn, error) { return dialBulk(ctx, login, session) })
 	if err != nil {

@@ -7,6 +7,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins/cdc"
+	"github.com/weft-hadoop/weft/plugins/mysql/binlog"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 var _ interface {
@@ -25,16 +27,16 @@ func (r *Reader) OpenLog(ctx context.Context, _ string) (cdc.Log, error) {
 	return log, nil
 }
 
-func (r *Reader) openLog(ctx context.Context) (*binlog, error) {
+func (r *Reader) openLog(ctx context.Context) (*binlog.Log, error) {
 	server, database := logServer{r}, r.Job.Endpoints[0].Targets[0].Database
 	if len(r.config.Session) > 0 { // it may have chosen another database
 		row, err := sqlconn.FirstRow(server.Query(ctx, "SELECT DATABASE()"))
 		if err != nil {
-			return nil, wrapError("ask for the database of the session", err)
+			return nil, wire.WrapError("ask for the database of the session", err)
 		}
 		sqlconn.Scan(row, &database)
 	}
-	log, err := Open(ctx, server, database, r.Setup.Log)
+	log, err := binlog.Open(ctx, server, database, r.Setup.Log)
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +54,7 @@ func (s logServer) Query(ctx context.Context, query string, args ...any) ([][]*s
 		return nil, err
 	}
 	rows, err := conn.query(ctx, query, args...)
-	if err != nil && serverErrorOf(err) == nil {
+	if err != nil && wire.ServerErrorOf(err) == nil {
 		s.reader.Disconnect()
 	}
 	return rows, err

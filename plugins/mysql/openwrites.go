@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 var _ changelog.WriteLister = (*Reader)(nil)
@@ -34,19 +35,19 @@ func (r *Reader) OpenWrites(ctx context.Context, tables []cdc.Table) (open []cha
 		return nil, err
 	}
 	transactions, err := conn.query(ctx, openWritesQuery)
-	if isServerError(err, errPrivilegeNeeded) {
+	if wire.IsServerError(err, wire.ErrPrivilegeNeeded) {
 		a, err := readAccount(ctx, conn.query)
 		if err != nil {
-			return nil, wrapError(op, err)
+			return nil, wire.WrapError(op, err)
 		}
 		return nil, sqlconn.Fatal(op, plugins.ReasonPermission, remedy.Hint("run: %s", remedy.SQL("GRANT PROCESS ON *.* TO "+a.quoted)), "the account lacks the privilege PROCESS")
 	}
 	if err != nil || len(transactions) == 0 {
-		return nil, wrapError(op, err)
+		return nil, wire.WrapError(op, err)
 	}
 	locks, err := conn.query(ctx, writeLocksQuery)
-	if err != nil && serverErrorOf(err) == nil {
-		return nil, wrapError(op, err)
+	if err != nil && wire.ServerErrorOf(err) == nil {
+		return nil, wire.WrapError(op, err)
 	}
 	written, isKnown := tablesBySession(locks, tables, r.Job.Endpoints[0].Targets[0].Database)
 	for _, row := range transactions {

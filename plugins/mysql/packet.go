@@ -6,6 +6,7 @@ import (
 	"net"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // maxPayload is the length of a packet that continues in the next one.
@@ -36,7 +37,7 @@ func (p *packetReader) next(ctx context.Context, limit int) (payload []byte, siz
 		return nil, 0, err
 	}
 	h := p.Unread()
-	length := uint24(h)
+	length := wire.Uint24(h)
 	if length > limit || 4+length > sqlconn.BufferBytes || length == maxPayload {
 		p.outOfSync = true
 		if length, err = p.header(ctx); err != nil {
@@ -65,7 +66,7 @@ func (p *packetReader) header(ctx context.Context) (length int, err error) {
 		return 0, fmt.Errorf("read packet: sequence %d where %d was expected", h[3], p.sequence)
 	}
 	p.sequence++
-	return uint24(h), nil
+	return wire.Uint24(h), nil
 }
 
 // assemble reads a payload that the buffer does not hold, whose first packet

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // rawValueBytes is how much of one value a dirty row shows.
@@ -31,7 +32,7 @@ func (d *decoder) Raw(p []byte) string {
 			i = next
 			continue
 		}
-		name, _ := json.Marshal(c.name)
+		name, _ := json.Marshal(c.Name)
 		members, i = append(members, string(name)+":"+value), next
 	}
 	return "{" + strings.Join(members, ",") + "}"
@@ -56,7 +57,7 @@ func (d *decoder) rawValue(c resultColumn, k int, p []byte, i int) (string, int)
 	}
 	from, end := lengthEncodedField(p, i) // all refusals but dates are of such fields
 	if end < 0 && from == 0 {
-		if n, start := lengthEncodedInt(p, i); start > 0 && start+n > len(p) && start < len(p) {
+		if n, start := wire.LengthEncodedInt(p, i); start > 0 && start+n > len(p) && start < len(p) {
 			return rawText(p[start:]), len(p) // truncated by the limit
 		}
 		return "", malformed

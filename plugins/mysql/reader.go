@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // Reader reads tables and queries of MySQL and MariaDB. It reuses one connection for all splits,
@@ -60,7 +61,7 @@ func NewReader(config plugins.Config, setup plugins.Setup) (plugins.Reader, erro
 	endpoints, found := c.endpoints()
 	job, err := sqlread.NewJob(&c.Config, zoneOf(setup).dialect(), setup, endpoints, found)
 	if err != nil {
-		return nil, wrapError("make mysql reader", err)
+		return nil, wire.WrapError("make mysql reader", err)
 	}
 	r := &Reader{config: c, catalogs: make(map[int]*catalogConn), textProtocol: c.Protocol == protocolText}
 	r.Reader = sqlread.NewReader(job, setup, r)
@@ -93,7 +94,7 @@ func (r *Reader) StartQuery(ctx context.Context, s sqlread.Split, after sqlread.
 
 // noteFailure marks the connection as unusable, unless err is a server error or a cancellation.
 func (r *Reader) noteFailure(ctx context.Context, err error) error {
-	if err != nil && serverErrorOf(err) == nil && ctx.Err() == nil {
+	if err != nil && wire.ServerErrorOf(err) == nil && ctx.Err() == nil {
 		r.unusable = true
 	}
 	return err
@@ -125,7 +126,7 @@ func (r *Reader) query(ctx context.Context, split sqlread.Split, at sqlread.Tupl
 }
 
 // execute runs the query in the protocol of the connection.
-func (r *Reader) execute(ctx context.Context, query string) ([]columnDefinition, error) {
+func (r *Reader) execute(ctx context.Context, query string) ([]wire.ColumnDefinition, error) {
 	if !r.textProtocol {
 		st, err := r.bulk.prepare(ctx, query)
 		if err == nil {
@@ -200,7 +201,7 @@ func (r *Reader) fill(ctx context.Context, b *plugins.Batch) error {
 		column, v := r.decoder.decodeRow(p, b.Columns)
 		if v < 0 {
 			c := &r.decoder.columns[column]
-			if err := r.decoder.RefuseValue(b, p, c.name, c.column, refusals[v]); err != nil {
+			if err := r.decoder.RefuseValue(b, p, c.Name, c.column, refusals[v]); err != nil {
 				return err
 			}
 			continue
@@ -272,7 +273,7 @@ func tryAddresses[T any](ctx context.Context, r *Reader, endpoint int, dial func
 			return none, err
 		}
 		got, err := dial(login)
-		return got, fault.Connecting(wrapError("connect to "+address, err))
+		return got, fault.Connecting(wire.WrapError("connect to "+address, err))
 	})
 }
 

@@ -12,6 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // QueryRow implements sqlread.Querier on the catalog connection.
@@ -40,7 +42,7 @@ func (r *Reader) DescribeServer(ctx context.Context, endpoint int) (string, erro
 	}
 	row, err := conn.queryRow(ctx, "SELECT VERSION(), @@character_set_server")
 	if err != nil || row == nil {
-		return "", wrapError("ask "+conn.address+" for its version", err)
+		return "", wire.WrapError("ask "+conn.address+" for its version", err)
 	}
 	encrypted := "not encrypted"
 	if s, err := conn.queryRow(ctx, "SHOW SESSION STATUS LIKE 'Ssl_version'"); err == nil && s != nil && sqlconn.Text(s[1]) != "" {
@@ -66,7 +68,7 @@ func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Tabl
 		return found, err
 	}
 	indexes, err := readIndexes(ctx, conn.query, t)
-	found.Indexes = sourceIndexes(indexes, engineNamed(engine).isClustered)
+	found.Indexes = sourceIndexes(indexes, serverfacts.EngineNamed(engine).IsClustered)
 	return found, err
 }
 
@@ -77,7 +79,7 @@ func (r *Reader) TableColumns(ctx context.Context, endpoint int, t sqlconn.Table
 		return nil, err
 	}
 	columns, err := readColumns(ctx, conn.query, t, allFields)
-	if serverErrorOf(err) != nil {
+	if wire.ServerErrorOf(err) != nil {
 		columns, err = readColumns(ctx, conn.query, t, basicFields)
 	}
 	if err != nil {
@@ -172,7 +174,7 @@ func (r *Reader) Estimate(ctx context.Context, endpoint int, t sqlconn.Table, ke
 		return -1, err
 	}
 	names, rows, err := conn.queryWithNames(ctx, "EXPLAIN SELECT 1 FROM "+t.Quoted(quotes)+strings.Replace(key.Hint, forceIndex, useIndex, 1)+" WHERE "+condition)
-	if serverErrorOf(err) != nil {
+	if wire.ServerErrorOf(err) != nil {
 		return -1, nil
 	}
 	at := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(name, "rows") })

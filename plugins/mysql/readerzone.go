@@ -14,12 +14,14 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // A reader with sessionTimezone runs the job's SQL in that zone. It lets the server convert each TIMESTAMP of the result to UTC.
 
 // executeInZone is execute for the query of a split.
-func (r *Reader) executeInZone(ctx context.Context, split sqlread.Split, at sqlread.Tuple, rows int) ([]columnDefinition, error) {
+func (r *Reader) executeInZone(ctx context.Context, split sqlread.Split, at sqlread.Tuple, rows int) ([]wire.ColumnDefinition, error) {
 	limited := func(statement string) string {
 		if rows > 0 {
 			return r.Job.Limit(statement, rows)
@@ -34,7 +36,7 @@ func (r *Reader) executeInZone(ctx context.Context, split sqlread.Split, at sqlr
 	if err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(plain, columnDefinition.isTimestamp) {
+	if !slices.ContainsFunc(plain, wire.ColumnDefinition.IsTimestamp) {
 		return r.execute(ctx, statement)
 	}
 	q := r.Job.SelectFor(split, r.Setup.Columns)
@@ -49,14 +51,14 @@ func (r *Reader) executeInZone(ctx context.Context, split sqlread.Split, at sqlr
 		statement = wrapWithInstantsInUTC(statement, plain)
 	}
 	converted, err := r.execute(ctx, statement)
-	if isServerError(err, errDuplicateColumn) {
+	if wire.IsServerError(err, wire.ErrDuplicateColumn) {
 		return nil, sqlconn.Fatal("", plugins.ReasonConfig, "give each column of the query its own name with AS", "%w", err)
 	}
 	for i := range min(len(converted), len(plain)) {
-		if plain[i].isTimestamp() && converted[i].typ != typeDatetime {
-			return nil, sqlconn.Fatal("", plugins.ReasonConfig, "remove "+jobsetting.SessionZoneKey, "the server cannot convert column %s to UTC", plain[i].name)
+		if plain[i].IsTimestamp() && converted[i].Type != wire.TypeDatetime {
+			return nil, sqlconn.Fatal("", plugins.ReasonConfig, "remove "+jobsetting.SessionZoneKey, "the server cannot convert column %s to UTC", plain[i].Name)
 		}
-		if plain[i].isTimestamp() {
+		if plain[i].IsTimestamp() {
 			converted[i] = plain[i]
 		}
 	}
@@ -65,7 +67,7 @@ func (r *Reader) executeInZone(ctx context.Context, split sqlread.Split, at sqlr
 
 // refuseMovedInstants looks for a time of the repeated hour in a view or a query. MySQL passes only its wall clock through
 // them. isConverted says that the statement needs no further subquery.
-func (r *Reader) refuseMovedInstants(ctx context.Context, split sqlread.Split, statement string, result []columnDefinition, isConverted bool) error {
+func (r *Reader) refuseMovedInstants(ctx context.Context, split sqlread.Split, statement string, result []wire.ColumnDefinition, isConverted bool) error {
 	zone := r.bulk.server.zone.ofApplication(r.Setup.SessionZone)
 	if r.Setup.TakesWallClocks || jobsetting.IsZoneOffset(zone.name) {
 		return nil
@@ -74,7 +76,7 @@ func (r *Reader) refuseMovedInstants(ctx context.Context, split sqlread.Split, s
 	if err != nil {
 		return err
 	}
-	if version, err := sqlconn.FirstValue(conn.query(ctx, "SELECT VERSION()")); err != nil || flavorOf(version).copiesInstants {
+	if version, err := sqlconn.FirstValue(conn.query(ctx, "SELECT VERSION()")); err != nil || serverfacts.FlavorOf(version).CopiesInstants {
 		return err
 	}
 	hours, err := repeatedHoursOf(ctx, conn.query, conn.address, zone.name)
@@ -90,31 +92,29 @@ func (r *Reader) refuseMovedInstants(ctx context.Context, split sqlread.Split, s
 	}
 	var names []string
 	for _, d := range result {
-		if d.isTimestamp() {
-			names = append(names, d.name)
+		if d.IsTimestamp() {
+			names = append(names, d.Name)
 		}
 	}
 	found, err := conn.queryRow(ctx, "SELECT 1 FROM "+sqltext.Parenthesize(statement)+" AS weft_rows WHERE "+hours.condition(names)+" LIMIT 1")
 	if found == nil {
-		return pick.If(isServerError(err, errDuplicateColumn), nil, err) // the statement itself has the hint for that
+		return pick.If(wire.IsServerError(err, wire.ErrDuplicateColumn), nil, err) // the statement itself has the hint for that
 	}
 	return sqlconn.Fatal("", plugins.ReasonConfig, remedy.Hint("read the table itself, or choose a fixed offset with %s", remedy.Setting(jobsetting.SessionZoneKey, "+HH:MM")),
 		"%s has a time from the hour that the zone %s repeats in autumn, which MySQL would move in a view or a query", r.Job.Subject(split), zone)
 }
 
-func (d columnDefinition) isTimestamp() bool { return d.typ == typeTimestamp }
-
 // withInstantsInUTC converts the entries of a select list. That fails for a star, and for a TIMESTAMP from an expression.
-func withInstantsInUTC(list []string, result []columnDefinition) (_ []string, isConverted bool) {
+func withInstantsInUTC(list []string, result []wire.ColumnDefinition) (_ []string, isConverted bool) {
 	if len(list) != len(result) {
 		return nil, false
 	}
 	list = slices.Clone(list)
 	for i, d := range result {
-		if !d.isTimestamp() {
+		if !d.IsTimestamp() {
 			continue
 		}
-		if !strings.EqualFold(list[i], quote(d.name)) {
+		if !strings.EqualFold(list[i], quote(d.Name)) {
 			return nil, false
 		}
 		list[i] = fmt.Sprint(instantInUTC(list[i]), " AS weft_instant", i)
@@ -123,10 +123,10 @@ func withInstantsInUTC(list []string, result []columnDefinition) (_ []string, is
 }
 
 // wrapWithInstantsInUTC converts the result of any query. MariaDB ignores the order of a subquery that has no LIMIT.
-func wrapWithInstantsInUTC(query string, result []columnDefinition) string {
+func wrapWithInstantsInUTC(query string, result []wire.ColumnDefinition) string {
 	var names []string
 	for _, d := range result {
-		names = append(names, quote(d.name))
+		names = append(names, quote(d.Name))
 	}
 	list, _ := withInstantsInUTC(names, result)
 	if _, order := syntax.Tokens(query).Cut("ORDER"); !order.IsEmpty() && !order.Has("LIMIT") {
@@ -174,7 +174,7 @@ func (r *Reader) FindComputed(ctx context.Context, endpoint int, t sqlconn.Table
 		return pick.If(view != nil, "the view "+t.String(), ""), err
 	}
 	shown, err := showTable(ctx, conn.query, t, conn.family)
-	if serverErrorOf(err) != nil { // the account has privileges only on columns
+	if wire.ServerErrorOf(err) != nil { // the account has privileges only on columns
 		return "", nil
 	}
 	for _, c := range shown.columns {

@@ -8,6 +8,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // findRelation is sqlconn.System.FindRelation. The name is the id, because the account may not see the tables of a view.
@@ -21,7 +23,7 @@ func findRelation(ctx context.Context, query sqlconn.RowQuery, name sqltext.Name
 	row, err := query(ctx, fmt.Sprintf("SELECT IF(@@lower_case_table_names = 0, CONCAT(%[1]s, '/', %[2]s), LOWER(CONCAT(%[1]s, '/', %[2]s))), "+
 		"(SELECT IF(table_type LIKE '%%VIEW', 'view', LOWER(engine)) FROM information_schema.tables%[3]s)", schema, table, where))
 	if len(row) != 2 {
-		return r, wrapError("look for views", err)
+		return r, wire.WrapError("look for views", err)
 	}
 	r.ID = sqlconn.Text(row[0])
 	switch sqlconn.Text(row[1]) {
@@ -31,11 +33,11 @@ func findRelation(ctx context.Context, query sqlconn.RowQuery, name sqltext.Name
 			r.Query = sqlconn.Text(row[0])
 			r.IsHidden = r.Query == "" // the account lacks SHOW VIEW
 		}
-		return r, wrapError("look for views", err)
-	case mergeEngine:
+		return r, wire.WrapError("look for views", err)
+	case serverfacts.MergeEngine:
 		r.Query, err = queryOfMergeTable(ctx, query, r.ID)
 	}
-	return r, wrapError("look for the members of a MERGE table", err)
+	return r, wire.WrapError("look for the members of a MERGE table", err)
 }
 
 // queryOfMergeTable returns a query that reads the members of a MERGE table, as if that were a view.

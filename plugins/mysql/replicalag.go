@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // gtidPositionSQL gives 4 columns on MariaDB, 3 on MySQL, 1 elsewhere. Local transactions of a
@@ -20,7 +21,7 @@ const gtidPositionSQL = "SELECT 1 /*M!100105 , IF(@@GLOBAL.wsrep_on, '', IF(@@GL
 // queryGTIDPosition records the server's replication position.
 func (conn *bulkConn) queryGTIDPosition(ctx context.Context) error {
 	row, err := conn.queryRow(ctx, gtidPositionSQL)
-	if serverErrorOf(err) != nil {
+	if wire.ServerErrorOf(err) != nil {
 		return nil // a MySQL derivative without this feature
 	}
 	conn.server.position = parseGTIDPosition(row)
@@ -50,7 +51,7 @@ func (r *Reader) logPosition(ctx context.Context, endpoint int) (string, error) 
 		return "", err
 	}
 	cells, err := conn.queryRow(ctx, gtidPositionSQL)
-	if serverErrorOf(err) != nil {
+	if wire.ServerErrorOf(err) != nil {
 		return "", nil
 	}
 
@@ -58,7 +59,7 @@ func (r *Reader) logPosition(ctx context.Context, endpoint int) (string, error) 
 	for _, t := range parseGTIDPosition(sqlconn.Texts(cells)).newest {
 		list = append(list, t.text)
 	}
-	return strings.Join(list, ","), wrapError("ask "+conn.address+" how far it has come", err)
+	return strings.Join(list, ","), wire.WrapError("ask "+conn.address+" how far it has come", err)
 }
 
 // awaitReplica waits for a server that lags behind the plan, or refuses it. In a snapshot it does

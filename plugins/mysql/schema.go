@@ -12,6 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // This file lists the objects of databases for package sqlschema.
@@ -38,7 +40,7 @@ func (r *Reader) QuerySchema(ctx context.Context, query string, args ...any) ([]
 		return nil, err
 	}
 	rows, err := conn.query(ctx, query, args...)
-	return rows, wrapError("list the objects of the source", err)
+	return rows, wire.WrapError("list the objects of the source", err)
 }
 
 // The kinds of objects. Each is also the word of their statements.
@@ -57,7 +59,7 @@ const (
 type schemaLister struct {
 	sqlschema.Request
 	query      sqlschema.Query
-	flavor     flavor
+	flavor     serverfacts.Flavor
 	isRelative bool
 	account    *account
 	// definerGrant is the result of grantDefiner, if the objects keep their definers.
@@ -99,7 +101,7 @@ func (db *database) has(name string) bool {
 func listSchemas(ctx context.Context, query sqlschema.Query, r sqlschema.Request) (*sqlschema.Listing, error) {
 	l := &schemaLister{Request: r, query: query}
 	err := withExactTexts(ctx, query, func() error { return l.list(ctx) })
-	return &sqlschema.Listing{Objects: l.objects, Product: pick.If(l.flavor.isMariaDB(), "mariadb", "mysql"), Advise: l.advise}, err
+	return &sqlschema.Listing{Objects: l.objects, Product: pick.If(l.flavor.IsMariaDB(), "mariadb", "mysql"), Advise: l.advise}, err
 }
 
 func (l *schemaLister) list(ctx context.Context) error {
@@ -109,7 +111,7 @@ func (l *schemaLister) list(ctx context.Context) error {
 	}
 	var version string
 	sqlconn.Scan(row, &version, &l.server, &l.ignoresCase)
-	l.flavor, l.isRelative = flavorOf(version), familyOf(version).IsRelative()
+	l.flavor, l.isRelative = serverfacts.FlavorOf(version), familyOf(version).IsRelative()
 	if l.IsForDigests {
 		return l.listExactTables(ctx)
 	}
@@ -147,7 +149,7 @@ func (l *schemaLister) listNames(ctx context.Context, db *database) (err error) 
 	l.add(db, sqlschema.Object{ID: sqlschema.ID{Kind: sqlschema.KindSchema, Name: db.target}, Role: sqlschema.Prerequisite})
 	l.add(db, sqlschema.Object{ID: sqlschema.ID{Kind: "default collation", Name: db.target}, Role: sqlschema.Setting, Definition: sameUTF8(db.collation),
 		Create: []string{db.collationSQL(db.collation)}})
-	if l.flavor.isMariaDB() {
+	if l.flavor.IsMariaDB() {
 		comment, err := sqlconn.FirstValue(l.query(ctx, "SELECT CONCAT('' /*M!100500 , schema_comment */) FROM information_schema.schemata WHERE schema_name = ?", db.name))
 		if err != nil {
 			return err
@@ -214,9 +216,9 @@ func (l *schemaLister) addEngine(ctx context.Context, db *database, table, engin
 	options = strings.TrimSpace(strings.ReplaceAll(options, "partitioned", ""))
 	o := sqlschema.Object{ID: db.id("table engine", table), Role: sqlschema.Setting, Due: sqlschema.AtCutover, Of: db.id(sqlschema.KindTable, table),
 		Definition: engine, Create: []string{strings.TrimSpace("ALTER TABLE " + db.quoted(table) + " ENGINE = " + quote(engine) + " " + options)}}
-	if !engineNamed(engine).keepsOwnRows() {
+	if !serverfacts.EngineNamed(engine).KeepsOwnRows() {
 		o.Create, o.Refusal = nil, "a table of the engine "+engine+" keeps its rows elsewhere; the copy has them in InnoDB"
-	} else if shown, err := showTable(ctx, l.query, sqlconn.Table{Schema: db.name, Name: table}, family{}); serverErrorOf(err) == nil && err != nil {
+	} else if shown, err := showTable(ctx, l.query, sqlconn.Table{Schema: db.name, Name: table}, family{}); wire.ServerErrorOf(err) == nil && err != nil {
 		return err
 	} else if shown.groupCounter() != "" {
 		o.Create[0] += ", DROP KEY " + quote(counterIndex) // with it the server would not number within each group
@@ -265,7 +267,7 @@ func runObjectStatements(ctx context.Context, c sqlschema.Conn, statements []str
 		err = cmp.Or(err, failure)
 	}
 	const errUnsafeFunction, errNeedsSuper = 1418, 1419
-	if isServerError(err, errUnsafeFunction, errNeedsSuper) {
+	if wire.IsServerError(err, errUnsafeFunction, errNeedsSuper) {
 		return fmt.Errorf("%w; %s", err, "run SET GLOBAL log_bin_trust_function_creators = 1 in the target")
 	}
 	return err
@@ -277,7 +279,7 @@ func execOrAdapt(ctx context.Context, c sqlschema.Conn, statement string) error 
 	_, err := c.Exec(ctx, statement)
 	value := scanShown(statement).From(3).Name
 	switch {
-	case serverErrorOf(err) == nil:
+	case wire.ServerErrorOf(err) == nil:
 	case strings.HasPrefix(statement, setSQLMode):
 		modes := slices.DeleteFunc(strings.Split(value(), ","), func(mode string) bool { return mode == "NO_AUTO_CREATE_USER" })
 		_, err = c.Exec(ctx, setSQLMode+quoteText(strings.Join(modes, ",")))

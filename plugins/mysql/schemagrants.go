@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
 )
 
 // This file reads the privileges of weft's own account, and lists those of all accounts on a database.
@@ -257,8 +258,8 @@ func (a *account) grantToPassOn(database string, privileges []string) (statement
 }
 
 // grantToShowRoutines returns the statement that lets the account read the definitions of all routines.
-func (a *account) grantToShowRoutines(f flavor) string {
-	return "GRANT " + pick.If(f.hasShowRoutine, "SHOW_ROUTINE ON *.*", "SELECT ON mysql.proc") + " TO " + a.quoted
+func (a *account) grantToShowRoutines(f serverfacts.Flavor) string {
+	return "GRANT " + pick.If(f.HasShowRoutine, "SHOW_ROUTINE ON *.*", "SELECT ON mysql.proc") + " TO " + a.quoted
 }
 
 // grantTrust returns the statement that lets the account create triggers and functions beside a binary log, if it cannot.

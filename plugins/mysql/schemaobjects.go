@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // This file lists views, sequences, routines, triggers and events.
@@ -25,8 +26,8 @@ type shownObject struct {
 // of the server.
 func (l *schemaLister) show(ctx context.Context, db *database, kind, name string) (s shownObject, refusal string, _ error) {
 	row, err := sqlconn.FirstRow(l.query(ctx, "SHOW CREATE "+strings.ToUpper(kind)+" "+quote(db.name)+"."+quote(name)))
-	if e := serverErrorOf(err); e != nil && !isLockConflict(err) && !isServerError(err, errShutdown, errConnectionKilled, errInterrupted) {
-		return s, pick.If(isServerError(err, errTableDenied, errDatabaseDenied, errPrivilegeNeeded), "", "the server does not show it: "+e.Message), nil
+	if e := wire.ServerErrorOf(err); e != nil && !isLockConflict(err) && !wire.IsServerError(err, wire.ErrShutdown, wire.ErrConnectionKilled, wire.ErrInterrupted) {
+		return s, pick.If(wire.IsServerError(err, wire.ErrTableDenied, wire.ErrDatabaseDenied, wire.ErrPrivilegeNeeded), "", "the server does not show it: "+e.Message), nil
 	}
 	if err != nil || row == nil {
 		return s, "", err
@@ -126,7 +127,7 @@ func (l *schemaLister) needPrivilege(db *database, name string, isGranted bool) 
 
 func (l *schemaLister) listRoutines(ctx context.Context, db *database) error {
 	a := l.account
-	seesAll := a.has("SELECT", "mysql", "proc") && !l.flavor.hasShowRoutine || a.has("SELECT", "", "") || a.has("SHOW_ROUTINE", "", "") ||
+	seesAll := a.has("SELECT", "mysql", "proc") && !l.flavor.HasShowRoutine || a.has("SELECT", "", "") || a.has("SHOW_ROUTINE", "", "") ||
 		slices.ContainsFunc([]string{"EXECUTE", "CREATE ROUTINE", "ALTER ROUTINE"}, func(privilege string) bool { return a.has(privilege, db.name, "") })
 	if !seesAll {
 		l.refuseHidden(db, "routine", sqlschema.AfterRows)
@@ -175,7 +176,7 @@ func (l *schemaLister) listSequence(ctx context.Context, db *database, name stri
 	action := sqlschema.Object{ID: db.id("sequence value", name), Role: sqlschema.Action, Due: sqlschema.AtCutover, Of: id}
 	row, err := sqlconn.FirstRow(l.query(ctx, "SELECT next_not_cached_value, cycle_count FROM "+quote(db.name)+"."+quote(name)))
 	switch {
-	case isServerError(err, errTableDenied):
+	case wire.IsServerError(err, wire.ErrTableDenied):
 		l.refuse(db, action, "the account may not read it", l.grantToShow(db, kindSequence))
 	case err != nil || row == nil:
 		return err
@@ -223,7 +224,7 @@ func (l *schemaLister) listEvents(ctx context.Context, db *database) error {
 	}
 	privilege := l.needPrivilege(db, "EVENT on "+db.target, mayCreate)
 	names, err := sqlconn.FirstColumn(l.query(ctx, "SELECT event_name FROM information_schema.events WHERE event_schema = ? ORDER BY 1", db.name))
-	if serverErrorOf(err) != nil && !isLockConflict(err) { // a server that refuses this has no scheduler that works
+	if wire.ServerErrorOf(err) != nil && !isLockConflict(err) { // a server that refuses this has no scheduler that works
 		return nil
 	}
 	for i := 0; i < len(names) && err == nil; i++ {

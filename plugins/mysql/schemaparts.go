@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
 )
 
 // This file lists the parts of all tables of a database. A table whose parts differ gets a run, even if no row has changed.
@@ -18,12 +19,12 @@ import (
 // partQuery returns the table, the name and some properties of each part of a kind. A part may have several rows.
 type partQuery struct{ kind, text string }
 
-func (f flavor) partQueries() []partQuery {
+func partQueriesOf(f serverfacts.Flavor) []partQuery {
 	const ofTables = " WHERE table_schema = ?"
-	hidden := map[string]string{"INVISIBLE": "is_visible = 'NO'", "IGNORED": "ignored = 'YES'", "": "FALSE"}[f.hiddenIndex]
+	hidden := map[string]string{"INVISIBLE": "is_visible = 'NO'", "IGNORED": "ignored = 'YES'", "": "FALSE"}[f.HiddenIndex]
 	list := []partQuery{
 		{"column", "SELECT table_name, column_name, IF(data_type = 'json', 'longtext', column_type), IF(data_type = 'json', 'utf8mb4_bin', collation_name), " +
-			"IF(is_nullable = 'NO', 'NOT NULL', ''), NULLIF(column_default, 'NULL'), extra, " + pick.If(f.showsGeneration, "generation_expression", "''") +
+			"IF(is_nullable = 'NO', 'NOT NULL', ''), NULLIF(column_default, 'NULL'), extra, " + pick.If(f.ShowsGeneration, "generation_expression", "''") +
 			", column_comment FROM information_schema.columns" + ofTables + " ORDER BY 1, ordinal_position"},
 		{"index", "SELECT table_name, index_name, IF(non_unique, '', 'unique'), column_name, IF(index_type = 'SPATIAL', NULL, sub_part), IF(collation = 'D', 'DESC', ''), " +
 			"IF(" + hidden + ", 'invisible', ''), index_comment FROM information_schema.statistics" + ofTables + " ORDER BY 1, 2, seq_in_index"},
@@ -35,10 +36,10 @@ func (f flavor) partQueries() []partQuery {
 		{"table setting", "SELECT table_name, 'options', REPLACE(create_options, 'partitioned', '') FROM information_schema.tables" + ofTables + " AND engine = 'InnoDB'"},
 	}
 	switch {
-	case f.showsChecksByTable: // it stores the type json as a check
+	case f.ShowsChecksByTable: // it stores the type json as a check
 		list = append(list, partQuery{sqlschema.KindCheck, "SELECT table_name, constraint_name, check_clause FROM information_schema.check_constraints WHERE constraint_schema = ?" +
 			notOfJSON})
-	case f.enforcesChecks && !f.isMariaDB():
+	case f.EnforcesChecks && !f.IsMariaDB():
 		list = append(list, partQuery{sqlschema.KindCheck, checksOfMySQL})
 	}
 	return list
@@ -125,7 +126,7 @@ func (l *schemaLister) listParts(ctx context.Context, db *database) error {
 		return nil
 	}
 	places := map[sqlschema.ID]int{}
-	queries := l.flavor.partQueries()
+	queries := partQueriesOf(l.flavor)
 	if l.IsForDigests {
 		queries = append(slices.DeleteFunc(queries, func(q partQuery) bool { return q.kind == "partition" }), partQuery{"index", indexMethodsQuery})
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
 )
 
 // This file reads and edits the statement that creates an object. It keeps all bytes that it need not change.
@@ -20,12 +21,12 @@ type objectText struct {
 // scanObject reads a statement as the server does under a sql_mode.
 func scanObject(text, sqlMode string) objectText {
 	var bits uint64
-	for name, bit := range map[string]uint64{"ANSI_QUOTES": modeANSIQuotes, "MSSQL": modeMSSQL, "NO_BACKSLASH_ESCAPES": modeNoBackslashEscapes} {
+	for name, bit := range map[string]uint64{"ANSI_QUOTES": serverfacts.ModeANSIQuotes, "MSSQL": serverfacts.ModeMSSQL, "NO_BACKSLASH_ESCAPES": serverfacts.ModeNoBackslashEscapes} {
 		if slices.Contains(strings.Split(sqlMode, ","), name) {
 			bits |= bit
 		}
 	}
-	own := syntaxUnder(bits)
+	own := serverfacts.SyntaxUnder(bits)
 	own.Letters = "$0123456789" // otherwise the scanner would cut a name at $, and take 2024db.t for a number
 	return objectText{own.Tokens(text), text, sqlMode}
 }

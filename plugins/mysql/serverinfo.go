@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strconv"
 	"time"
+
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // serverInfo describes the server of a bulkConn.
@@ -24,7 +26,7 @@ const defaultNetWriteTimeout = 60 * time.Second
 func (conn *bulkConn) identify(ctx context.Context) error {
 	conn.server = serverInfo{netWriteTimeout: defaultNetWriteTimeout}
 	row, err := conn.queryRow(ctx, "SELECT CONNECTION_ID(), CONCAT_WS(':', @@hostname, @@port, @@server_id), @@SESSION.net_write_timeout, "+serverZoneSQL)
-	if serverErrorOf(err) != nil {
+	if wire.ServerErrorOf(err) != nil {
 		return nil // killQuery is then unavailable
 	}
 	if err != nil {

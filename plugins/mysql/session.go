@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // longNetWriteTimeout is a net_write_timeout of one day, in seconds. It is used if a result
@@ -60,7 +61,7 @@ func (r *Reader) beginTransaction(ctx context.Context, split sqlread.Split) erro
 		return nil
 	}
 	err := r.bulk.exec(ctx, startSnapshot)
-	if r.hasNoViews = serverErrorOf(err) != nil; r.hasNoViews {
+	if r.hasNoViews = wire.ServerErrorOf(err) != nil; r.hasNoViews {
 		r.Setup.Log.Debug("no view of a split that outlives a query", "server", r.address(r.bulkEndpoint), "err", err)
 		return nil
 	}
@@ -78,7 +79,7 @@ func (r *Reader) allowSlowClient(ctx context.Context, conn *bulkConn) error {
 		return nil
 	}
 	err := conn.exec(ctx, fmt.Sprintf("SET SESSION net_write_timeout = %d", longNetWriteTimeout))
-	if serverErrorOf(err) != nil {
+	if wire.ServerErrorOf(err) != nil {
 		return nil // a MySQL derivative without this feature
 	}
 	conn.allowsSlowClient = true

@@ -11,6 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // processSQL names a running server. A clone in another container may have the same host name, port and ids. But
@@ -34,10 +36,10 @@ type siteQuery sqlconn.RowQuery
 // row is empty if the server lacks the feature, or the account the privilege.
 func (q siteQuery) row(ctx context.Context, query string) ([]string, error) {
 	row, err := q(ctx, query)
-	if serverErrorOf(err) != nil {
+	if wire.ServerErrorOf(err) != nil {
 		return nil, nil
 	}
-	return sqlconn.Texts(row), wrapError("ask the server who it is", err)
+	return sqlconn.Texts(row), wire.WrapError("ask the server who it is", err)
 }
 
 // identifySite is sqlconn.System.Identify. An upstream is a condition that holds on the primary.
@@ -48,19 +50,19 @@ func identifySite(ctx context.Context, query sqlconn.RowQuery) (plugins.Site, er
 		return plugins.Site{}, err
 	}
 	site := plugins.Site{IDs: process[:1], Feeds: q.feeds, IsOfServer: true}
-	server := flavorOf(process[1])
-	if server.product != "mariadb" {
+	server := serverfacts.FlavorOf(process[1])
+	if server.Product != "mariadb" {
 		if site.Lineage, err = q.row(ctx, "SELECT @@server_uuid"); err != nil {
 			return site, err
 		}
 	}
-	status, err := q.row(ctx, cmp.Or(server.showReplicaStatus, "SHOW SLAVE STATUS"))
+	status, err := q.row(ctx, cmp.Or(server.ShowReplicaStatus, "SHOW SLAVE STATUS"))
 	if len(status) <= statusSourceUUID || status[statusIsApplying] != "Yes" {
 		return site, err
 	}
 	upstream := fmt.Sprintf("HEX(@@server_uuid) = '%X'", status[statusSourceUUID])
 	site.Follows = []string{status[statusSourceUUID]}
-	if server.product == "mariadb" {
+	if server.Product == "mariadb" {
 		site.Follows = []string{"mysql://" + strings.ToLower(net.JoinHostPort(status[statusSourceHost], status[statusSourcePort]))}
 		// Many servers have the same id. The primary also has a replica, and an event at the replica's position.
 		position, _ := strconv.ParseUint(status[statusAppliedPosition], 10, 64)
@@ -80,10 +82,10 @@ func (q siteQuery) feeds(ctx context.Context, upstream string) (bool, error) {
 		return false, err
 	}
 	// A copy of the disk keeps server_uuid. It differs in that it has no replica, which not each account may see.
-	isNew := strings.Contains(flavorOf(row[1]).showReplicaStatus, "REPLICA")
+	isNew := strings.Contains(serverfacts.FlavorOf(row[1]).ShowReplicaStatus, "REPLICA")
 	replica, err := q(ctx, pick.If(isNew, "SHOW REPLICAS", "SHOW SLAVE HOSTS"))
-	if serverErrorOf(err) != nil {
+	if wire.ServerErrorOf(err) != nil {
 		return true, nil
 	}
-	return replica != nil, wrapError("list the replicas", err)
+	return replica != nil, wire.WrapError("list the replicas", err)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 var (
@@ -41,7 +42,7 @@ func (r *Reader) Acquire(ctx context.Context) (plugins.Snapshot, error) {
 			"the job reads from %d servers, which have no moment in common", len(r.Job.Endpoints))
 	}
 	if err := r.Job.Resolve(ctx, r); err != nil {
-		return plugins.Snapshot{}, wrapError(op, err)
+		return plugins.Snapshot{}, wire.WrapError(op, err)
 	}
 	if r.Setup.Table == "" { // otherwise each table is checked for itself, and fails alone
 		if err := r.checkEngines(ctx); err != nil {
@@ -78,17 +79,17 @@ func lock(ctx context.Context, conn *bulkConn) error {
 
 // wrapLockError adds a hint to the error of a failed lock.
 func wrapLockError(op string, err error) error {
-	e := serverErrorOf(err)
+	e := wire.ServerErrorOf(err)
 	switch {
-	case isServerError(err, errPrivilegeNeeded, errLoginDenied, errDatabaseDenied, errPreventedByOption):
+	case wire.IsServerError(err, wire.ErrPrivilegeNeeded, wire.ErrLoginDenied, wire.ErrDatabaseDenied, wire.ErrPreventedByOption):
 		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPermission, Op: op, Err: e,
 			Hint: "GRANT RELOAD ON *.* to the user of the job, or set consistency: split"}
-	case isServerError(err, errLockWait):
+	case wire.IsServerError(err, wire.ErrLockWait):
 		return &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonTimeout, Op: op,
 			Hint: "long queries or ALTER TABLE keep tables busy: run when they have ended, or set consistency: split",
 			Err:  fmt.Errorf("no lock within %d s: %w", lockSeconds, e)}
 	}
-	return wrapError(op, err)
+	return wire.WrapError(op, err)
 }
 
 // binlogPosition returns the binlog position and the GTIDs, if the account may see them.
@@ -119,7 +120,7 @@ func (r *Reader) checkEngines(ctx context.Context) error {
 		row, err := conn.queryRow(ctx, "SELECT t.engine, e.transactions FROM information_schema.tables t JOIN information_schema.engines e "+
 			"ON e.engine = t.engine WHERE t.table_schema = COALESCE(NULLIF(?, ''), DATABASE()) AND t.table_name = ?", table.Schema, table.Name)
 		if err != nil {
-			return wrapError("look at table "+table.String(), err)
+			return wire.WrapError("look at table "+table.String(), err)
 		}
 		if row != nil && sqlconn.Text(row[1]) != "YES" {
 			return sqlconn.Fatal("take a snapshot of table "+table.String(), plugins.ReasonConfig, "use consistency: split, or ENGINE=InnoDB",
@@ -233,7 +234,7 @@ func (r *Reader) joinSnapshot(ctx context.Context, server string) (*bulkConn, er
 	}
 	if err != nil {
 		conn.close()
-		return nil, wrapError("take the view", err)
+		return nil, wire.WrapError("take the view", err)
 	}
 	return conn, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
 )
 
 var _ sqlread.SpellingDatabase = (*Reader)(nil)
@@ -18,7 +19,7 @@ var _ sqlread.SpellingDatabase = (*Reader)(nil)
 // and has each once.
 func (r *Reader) Spelling(ctx context.Context, t sqlconn.Table, column plugins.Column) (sqlread.SpellFunc, error) {
 	name, _, _ := strings.Cut(column.SourceType, "(")
-	if !hasMembers(name) {
+	if !serverfacts.HasMembers(name) {
 		return nil, nil
 	}
 	conn, err := r.catalogConn(ctx, 0)
@@ -30,8 +31,8 @@ func (r *Reader) Spelling(ctx context.Context, t sqlconn.Table, column plugins.C
 	if err != nil || at < 0 {
 		return nil, err
 	}
-	list := &memberList{reader: r, column: columns[at], members: membersOf(columns[at].Type)}
-	if list.column.Collation == "" || list.column.charset == "binary" || slices.ContainsFunc(list.members, isGarbledMember) {
+	list := &memberList{reader: r, column: columns[at], members: serverfacts.MembersOf(columns[at].Type)}
+	if list.column.Collation == "" || list.column.charset == "binary" || slices.ContainsFunc(list.members, serverfacts.IsGarbledMember) {
 		return nil, nil
 	}
 	return list.spell, nil

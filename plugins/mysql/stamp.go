@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 var _ sqlread.Stamper = (*Reader)(nil)
@@ -39,7 +40,7 @@ func (r *Reader) Stamp(ctx context.Context, s sqlread.Split) (sqlread.Stamp, err
 		return sqlread.Stamp{}, err
 	}
 	stamp, err := r.askStamp(ctx, s)
-	if serverErrorOf(err) != nil {
+	if wire.ServerErrorOf(err) != nil {
 		r.Setup.Log.Debug("the server does not tell whether the table is written", "err", err)
 		return sqlread.Stamp{HasViews: !r.hasNoViews}, nil
 	}
@@ -102,7 +103,7 @@ func (r *Reader) mayHideCommit(ctx context.Context, t tableStamp) (bool, error) 
 	}
 	row, err := r.bulk.queryRow(ctx, "SELECT 1 FROM information_schema.innodb_trx WHERE trx_mysql_thread_id <> CONNECTION_ID() AND trx_started "+began+
 		" CONVERT_TZ('1970-01-01' + INTERVAL "+t.updated+" SECOND, '+00:00', 'SYSTEM') LIMIT 1")
-	if serverErrorOf(err) != nil {
+	if wire.ServerErrorOf(err) != nil {
 		return false, nil
 	}
 	return row != nil, err
@@ -112,7 +113,7 @@ func (r *Reader) mayHideCommit(ctx context.Context, t tableStamp) (bool, error) 
 func (r *Reader) serverStart(ctx context.Context) (string, error) {
 	row, err := r.bulk.queryRow(ctx, "SELECT UNIX_TIMESTAMP() - variable_value FROM /*M! information_schema.global_status */ "+
 		"/*!50706 performance_schema.global_status */ WHERE variable_name = 'Uptime'")
-	if serverErrorOf(err) != nil {
+	if wire.ServerErrorOf(err) != nil {
 		return "", nil
 	}
 	return strings.Join(row, ""), err

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 const (
@@ -82,13 +84,13 @@ func (conn *bulkConn) drainKilled(ctx context.Context) error {
 	if !stop() && err == nil {
 		err = ctx.Err()
 	}
-	if isServerError(err, errInterrupted) {
+	if wire.IsServerError(err, wire.ErrInterrupted) {
 		return nil
 	}
 	if err == nil {
 		err = conn.exec(ctx, "DO 0")
 	}
-	if isServerError(err, errInterrupted) {
+	if wire.IsServerError(err, wire.ErrInterrupted) {
 		return nil
 	}
 	return err

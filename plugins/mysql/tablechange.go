@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // tableVersion returns a fingerprint of the job's columns. The plan stores it in every split, and it is
@@ -24,8 +25,8 @@ func (r *Reader) tableVersion(ctx context.Context, s sqlread.Split) (string, err
 		return "", err
 	}
 	if r.IgnoresNewColumns() && r.Job.Column.All() && fingerprint(defs) != s.TableVersion {
-		defs = slices.DeleteFunc(defs, func(d columnDefinition) bool {
-			return !slices.ContainsFunc(r.Setup.Columns, func(c plugins.Column) bool { return c.Name == d.name })
+		defs = slices.DeleteFunc(defs, func(d wire.ColumnDefinition) bool {
+			return !slices.ContainsFunc(r.Setup.Columns, func(c plugins.Column) bool { return c.Name == d.Name })
 		})
 	}
 	return fingerprint(defs), nil
@@ -33,13 +34,13 @@ func (r *Reader) tableVersion(ctx context.Context, s sqlread.Split) (string, err
 
 // fingerprint hashes the properties that affect values. It omits those that differ between
 // servers, such as display widths.
-func fingerprint(defs []columnDefinition) string {
+func fingerprint(defs []wire.ColumnDefinition) string {
 	sum := fnv.New64a()
 	for _, d := range defs {
 		c := columnOf(d, "")
-		fmt.Fprintf(sum, "%s\x00%d %d %t %t %d %d", d.name, c.Kind, d.typ, d.flags&flagNotNull != 0, d.charset == charsetBinary, c.Precision, c.Scale)
+		fmt.Fprintf(sum, "%s\x00%d %d %t %t %d %d", d.Name, c.Kind, d.Type, d.Flags&wire.FlagNotNull != 0, d.Charset == wire.CharsetBinary, c.Precision, c.Scale)
 		if c.Kind == plugins.KindString || c.Kind == plugins.KindBytes {
-			fmt.Fprintf(sum, " %d", d.length)
+			fmt.Fprintf(sum, " %d", d.Length)
 		}
 		sum.Write([]byte{0})
 	}
@@ -53,7 +54,7 @@ func (r *Reader) checkTableVersion(ctx context.Context, s sqlread.Split) error {
 		return nil
 	}
 	now, err := r.tableVersion(ctx, s)
-	if err != nil && !isServerError(err, errNoSuchColumn, errNoSuchTable) {
+	if err != nil && !wire.IsServerError(err, wire.ErrNoSuchColumn, wire.ErrNoSuchTable) {
 		return err
 	}
 	if now == s.TableVersion {

@@ -15,8 +15,8 @@ var _ sqlddl.TranslationTarget = ddl{}
 // DescribeTarget implements sqlddl.TranslationTarget. Each server with a collation that sees spaces at the end of a text
 // also enforces checks.
 func (d ddl) DescribeTarget(context.Context, sqlddl.Query) (sqltranslate.Target, error) {
-	isCurrent := d.binaryCollation != "utf8mb4_bin" && !d.family.IsRelative()
-	return sqltranslate.Target{IsMySQL: true, ExactCollation: pick.If(isCurrent, d.binaryCollation, ""), IndexesExpressions: isCurrent && d.product == "mysql",
+	isCurrent := d.BinaryCollation != "utf8mb4_bin" && !d.family.IsRelative()
+	return sqltranslate.Target{IsMySQL: true, ExactCollation: pick.If(isCurrent, d.BinaryCollation, ""), IndexesExpressions: isCurrent && d.Product == "mysql",
 		MakesUUIDs: isCurrent, IsUTF8: true}, nil
 }
 
@@ -26,5 +26,5 @@ func (d ddl) EnumType(_ context.Context, _ sqlddl.Query, e sqlddl.Enum) (_ sqldd
 	for i, member := range e.Members {
 		members[i] = sqltext.QuoteText(member) // as the catalog prints it. No member has a backslash
 	}
-	return sqlddl.Type{Name: "enum(" + strings.Join(members, ",") + ")", Collation: d.binaryCollation}, "", nil
+	return sqlddl.Type{Name: "enum(" + strings.Join(members, ",") + ")", Collation: d.BinaryCollation}, "", nil
 }

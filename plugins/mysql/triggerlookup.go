@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // triggerLookup implements sqldb.TriggerLookup, on the connection of a reader or of a writer. The catalog leaves out the
@@ -40,9 +41,9 @@ func (l triggerLookup) Place(ctx context.Context, schema string) (string, error)
 func (l triggerLookup) HidesTrigger(ctx context.Context, schema, name string) (bool, error) {
 	_, err := l.query(ctx, "SHOW CREATE TRIGGER "+sqlconn.Table{Schema: schema, Name: name}.Quoted(quotes))
 	switch {
-	case isServerError(err, errPrivilegeNeeded, errTableDenied):
+	case wire.IsServerError(err, wire.ErrPrivilegeNeeded, wire.ErrTableDenied):
 		return true, nil
-	case isServerError(err, errNoSuchTrigger):
+	case wire.IsServerError(err, errNoSuchTrigger):
 		return false, nil
 	}
 	return false, err
@@ -54,8 +55,8 @@ func (l triggerLookup) Events(ctx context.Context, schema string) (list []sqldb.
 	if err == nil && len(rows) == 0 {
 		_, err = l.query(ctx, "SHOW EVENTS"+pick.If(schema == "", "", " FROM "+quote(schema)))
 	}
-	if serverErrorOf(err) != nil && !isLockConflict(err) { // a server that refuses these for another reason has no scheduler that works
-		return nil, isServerError(err, errDatabaseDenied), nil
+	if wire.ServerErrorOf(err) != nil && !isLockConflict(err) { // a server that refuses these for another reason has no scheduler that works
+		return nil, wire.IsServerError(err, wire.ErrDatabaseDenied), nil
 	}
 	for _, row := range rows {
 		e := sqldb.Event{Trigger: sqldb.Trigger{Kind: sqldb.KindEvent}}

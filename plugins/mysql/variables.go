@@ -12,6 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // This file has all variables that weft sets in a new session, and all that a writer reads and obeys. Any other variable
@@ -118,7 +120,7 @@ func writerSetup(zone sessionZone, fromJob []string) []sessionStatement {
 
 // serverLimits has the variables that a session cannot change, and what a writer concludes from them.
 type serverLimits struct {
-	flavor            flavor
+	flavor            serverfacts.Flavor
 	family            family
 	rules             string // mysql or mariadb, as plugins.RulesOf has them
 	maxPacket         int    // max_allowed_packet
@@ -181,7 +183,7 @@ func (s *writeSession) queryReplicationRules(ctx context.Context, hasBinlog bool
 		"'enforce_gtid_consistency', 'max_binlog_cache_size', 'group_replication_group_name', 'group_replication_transaction_size_limit', "+
 		"'sql_generate_invisible_primary_key', 'wsrep_on', 'wsrep_max_ws_size', 'group_replication_single_primary_mode', "+
 		"'group_replication_consistency')")
-	if serverErrorOf(err) != nil { // a server without performance_schema
+	if wire.ServerErrorOf(err) != nil { // a server without performance_schema
 		return nil
 	}
 	values := map[string]string{}
@@ -191,7 +193,7 @@ func (s *writeSession) queryReplicationRules(ctx context.Context, hasBinlog bool
 	isInGroup := values["group_replication_group_name"] != ""
 	s.requiresKey = isInGroup || values["sql_require_primary_key"] == "ON" || values["innodb_force_primary_key"] == "ON" ||
 		values["sql_generate_invisible_primary_key"] == "ON"
-	s.refusesTemporary = values["enforce_gtid_consistency"] == "ON" && !s.flavor.allowsTemporaryWithGTIDs
+	s.refusesTemporary = values["enforce_gtid_consistency"] == "ON" && !s.flavor.AllowsTemporaryWithGTIDs
 	limits := map[string]bool{"max_binlog_cache_size": hasBinlog, "group_replication_transaction_size_limit": isInGroup, "wsrep_max_ws_size": values["wsrep_on"] == "ON"}
 	for name, applies := range limits {
 		if limit, err := strconv.ParseInt(values[name], 10, 64); applies && err == nil && limit > 0 {

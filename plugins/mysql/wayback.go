@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
 )
 
 // mirrorPrivileges are those of a sync, and those with which a cut-over suspends triggers and events.
@@ -71,11 +72,11 @@ func planEngines(ctx context.Context, c sqldb.Conn, plan *sqldb.MirrorPlan, data
 	rows, err := c.Query(ctx, "SELECT table_name, engine FROM information_schema.tables WHERE table_schema = ? AND engine <> 'InnoDB' ORDER BY 1", database)
 	for _, row := range rows {
 		t, engine := sqlconn.Table{Schema: database, Name: sqlconn.Text(row[0])}, sqlconn.Text(row[1])
-		if !slices.Contains(names, t.Name) || engineNamed(engine).allowsStaging {
+		if !slices.Contains(names, t.Name) || serverfacts.EngineNamed(engine).AllowsStaging {
 			continue
 		}
 		const hint = "change that table, or cut over without --reverse"
-		if !engineNamed(engine).keepsOwnRows() {
+		if !serverfacts.EngineNamed(engine).KeepsOwnRows() {
 			return sqlconn.Fatal("", plugins.ReasonConfig, hint, "table %s has the engine %s, which keeps its rows elsewhere", t, engine)
 		}
 		shown, err := showTable(ctx, c.Query, t, family{})

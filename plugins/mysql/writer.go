@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // NewWriter returns the writer of a validated config. It does no I/O.
@@ -145,10 +146,10 @@ func (s *sender) loadOrInsert(ctx context.Context, b *plugins.Batch, rows []int3
 
 // loadRefused reports whether INSERT may succeed after this error of LOAD DATA.
 func (s *sender) loadRefused(err error) bool {
-	if isServerError(err, 1148, 3948, 3950, 4166) { // LOCAL is not allowed after all
+	if wire.IsServerError(err, 1148, 3948, 3950, 4166) { // LOCAL is not allowed after all
 		s.canLoad = false
 		return true
 	}
-	return errors.Is(err, errLoadMismatch) || isRowError(err) || isServerError(err, errLockWait) ||
-		isServerError(err, errDeadlock) && s.UnitRows == 0
+	return errors.Is(err, errLoadMismatch) || isRowError(err) || wire.IsServerError(err, wire.ErrLockWait) ||
+		wire.IsServerError(err, wire.ErrDeadlock) && s.UnitRows == 0
 }

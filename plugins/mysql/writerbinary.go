@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // preparedInsert is a prepared statement of the session.
@@ -95,7 +96,7 @@ func (s *writeSession) prepareNow(statement string, parameters int) (preparedIns
 	case err != nil:
 		return preparedInsert{}, err
 	case len(p) > 0 && p[0] == headerError:
-		return preparedInsert{}, parseError(p)
+		return preparedInsert{}, wire.ParseError(p)
 	case len(p) < 9 || p[0] != headerOK:
 		return preparedInsert{}, errors.New("prepare statement: the answer makes no sense")
 	}
@@ -164,7 +165,7 @@ func appendParameter(dst []byte, v *plugins.Vector, i int) []byte {
 		return appendTime(dst, v.Ints[i])
 	}
 	value := v.Bytes(i)
-	return append(appendLength(dst, len(value)), value...)
+	return append(wire.AppendLength(dst, len(value)), value...)
 }
 
 func appendDate(dst []byte, days int64) []byte {

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // The catalog lacks the foreign keys of tables for which the account has no privilege. Their cascades still work.
@@ -34,10 +35,10 @@ func askForKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (hasKeys, ha
 		return false, false, nil
 	}
 	_, err := c.Exec(ctx, "ALTER TABLE "+t.Quoted(quotes)+" ENGINE = MEMORY, DROP COLUMN `weft only asks for foreign keys`, ALGORITHM = INPLACE")
-	if serverErrorOf(err) == nil || isLockConflict(err) {
+	if wire.ServerErrorOf(err) == nil || isLockConflict(err) {
 		return false, false, err
 	}
-	return isServerError(err, errIsReferenced, errIsReferencedByKey, errKeysNeedEngine), isServerError(err, errNoSuchColumnToDrop), nil
+	return wire.IsServerError(err, errIsReferenced, errIsReferencedByKey, errKeysNeedEngine), wire.IsServerError(err, errNoSuchColumnToDrop), nil
 }
 
 // hasAnyKey is sqldb.Linker.HasAnyKey.
@@ -129,7 +130,7 @@ func (s *sender) cascadeGuard(updates []string) []string {
 
 // isCascadeGuardError reports whether cascadeGuard has failed a statement.
 func isCascadeGuardError(err error) bool {
-	return isServerError(err, errOutOfRange) && strings.Contains(serverErrorOf(err).Message, cascadeSum)
+	return wire.IsServerError(err, errOutOfRange) && strings.Contains(wire.ServerErrorOf(err).Message, cascadeSum)
 }
 
 var _ sqldb.DeleteRepeater = (*writeSession)(nil)
@@ -137,7 +138,7 @@ var _ sqldb.DeleteRepeater = (*writeSession)(nil)
 // CanRepeatDelete implements sqldb.DeleteRepeater. The full-text index of MariaDB 10.11 does not roll back to a
 // savepoint, and the second delete of a row crashes the server.
 func (s *writeSession) CanRepeatDelete(ctx context.Context, t sqlconn.Table) (bool, error) {
-	if !s.flavor.isMariaDB() {
+	if !s.flavor.IsMariaDB() {
 		return true, nil
 	}
 	rows, err := s.Query(ctx, "SELECT 1 FROM information_schema.statistics WHERE "+thisTable+" AND index_type = 'FULLTEXT'", t.Schema, t.Name)

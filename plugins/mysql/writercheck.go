@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // ServerVersion implements sqldb.Session. It also names the load method.
@@ -49,7 +50,7 @@ func (s *writeSession) checkPrivileges(ctx context.Context, db *sqldb.Database, 
 		statement += " ON DUPLICATE KEY UPDATE " + name + " = VALUES(" + name + ")"
 	}
 	// Error 1143 is about one column, which the job may not write at all.
-	if _, err := s.Query(ctx, "EXPLAIN "+statement); isServerError(err, errDatabaseDenied, errTableDenied, errPrivilegeNeeded) {
+	if _, err := s.Query(ctx, "EXPLAIN "+statement); wire.IsServerError(err, wire.ErrDatabaseDenied, wire.ErrTableDenied, wire.ErrPrivilegeNeeded) {
 		return []plugins.Finding{plugins.FindingOf(key, wrapWriteError("write to "+table.table.String(), err))}
 	}
 	ok := plugins.Finding{Severity: plugins.OK, Key: key, Text: fmt.Sprintf("table %s: %d columns, engine %s, can be written", table.table, len(table.columns), table.engine)}
@@ -61,9 +62,9 @@ func (s *writeSession) checkPrivileges(ctx context.Context, db *sqldb.Database, 
 		"DELETE FROM " + c.Table + " WHERE split = -9"} {
 		_, err := s.Query(ctx, "EXPLAIN "+statement)
 		switch {
-		case isServerError(err, errNoSuchTable):
+		case wire.IsServerError(err, wire.ErrNoSuchTable):
 			return append([]plugins.Finding{ok}, s.checkCreate(ctx, c.Table, table)...)
-		case isServerError(err, errDatabaseDenied, errTableDenied, errColumnDenied, errPrivilegeNeeded):
+		case wire.IsServerError(err, wire.ErrDatabaseDenied, wire.ErrTableDenied, wire.ErrColumnDenied, wire.ErrPrivilegeNeeded):
 			return []plugins.Finding{ok, plugins.FindingOf("checkpointTable", sqlconn.Fatal("write to "+c.Table, plugins.ReasonPermission,
 				"grant the account SELECT, INSERT, UPDATE and DELETE on it", "%w", err))}
 		}
@@ -81,7 +82,7 @@ func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, column
 	if s.config.statementMode(s.config.Writes()) == sqlconfig.Upsert {
 		statement += " ON DUPLICATE KEY UPDATE " + strings.Join(updates, ", ")
 	}
-	if _, err := s.Query(ctx, statement); isServerError(err, errColumnDenied) {
+	if _, err := s.Query(ctx, statement); wire.IsServerError(err, wire.ErrColumnDenied) {
 		return sqlconn.Fatal("write to "+t.String(), plugins.ReasonPermission, "grant the account that permission on the column", "%w", err)
 	}
 	return nil

@@ -9,6 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // writerDatabase is the server of one writer.
@@ -43,13 +45,13 @@ func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address str
 		statements = append(statements, allowInvalidDates)
 	}
 	s, err := dialSession(ctx, login, statements, d.config.LoadData == loadAuto, multiStatements)
-	if e := serverErrorOf(err); e != nil && e.Number == errNoSuchDatabase {
+	if e := wire.ServerErrorOf(err); e != nil && e.Number == errNoSuchDatabase {
 		return nil, fault.Connecting(sqlconn.Fatal("connect to "+address, plugins.ReasonNotFound, createDatabaseHint(t.Database), "%w", e))
 	}
 	if err != nil {
 		return nil, err
 	}
-	s.config, s.zone, s.flavor = d.config, d.zone, flavorOf(s.library.GetServerVersion())
+	s.config, s.zone, s.flavor = d.config, d.zone, serverfacts.FlavorOf(s.library.GetServerVersion())
 	if err = s.querySettings(ctx); err == nil {
 		err = s.chooseZones(ctx, d.chosenZone)
 	}

@@ -7,10 +7,11 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // writeErrorClasses overrides errorClasses for writers.
-var writeErrorClasses = map[int]errorClass{
+var writeErrorClasses = map[int]wire.ErrorClass{
 	1044: {plugins.Fatal, plugins.ReasonPermission, "check the name of the database; if it is right, grant the account INSERT, and CREATE for the table of checkpoints"},
 	1142: {plugins.Fatal, plugins.ReasonPermission, "grant the account INSERT, SELECT, UPDATE, DELETE and CREATE on the database, which also has the table of checkpoints. " +
 		"To sync or replace a table, it also needs ALTER, DROP and CREATE TEMPORARY TABLES"},
@@ -42,15 +43,15 @@ var errCommittedUnasked = sqlconn.Fatal("", plugins.ReasonConfig,
 	"do not resume the run: remove its rows from the table, and start a new one with the writer's setting loadData: never",
 	"the server ended weft's transaction by itself, so the table may have rows that no checkpoint counts")
 
-// wrapWriteError is wrapError for writers.
+// wrapWriteError is wire.WrapError for writers.
 func wrapWriteError(op string, err error) error {
 	var classed *plugins.Error
-	if e := serverErrorOf(err); e != nil && !errors.As(err, &classed) {
+	if e := wire.ServerErrorOf(err); e != nil && !errors.As(err, &classed) {
 		if m, ok := writeErrorClasses[e.Number]; ok {
 			return sqlconn.ErrorClass(m).Wrap(op, e)
 		}
 	}
-	return wrapError(op, err)
+	return wire.WrapError(op, err)
 }
 
 // errCertification says that another member of Group Replication has changed the same rows. Galera calls that a deadlock.
@@ -58,7 +59,7 @@ const errCertification = 3101
 
 // isLockConflict reports whether err is a deadlock, a lock timeout or a conflict between nodes. A retry may succeed.
 func isLockConflict(err error) bool {
-	return isServerError(err, errLockWait, errDeadlock, errCertification)
+	return wire.IsServerError(err, wire.ErrLockWait, wire.ErrDeadlock, errCertification)
 }
 
 // rowErrorCodes are the server's errors that one row causes by its content (server
@@ -77,7 +78,7 @@ var rowErrorCodes = map[int]plugins.RowCode{
 }
 
 func isRowError(err error) bool {
-	e := serverErrorOf(err)
+	e := wire.ServerErrorOf(err)
 	return e != nil && rowErrorCodes[e.Number] != ""
 }
 
@@ -108,7 +109,7 @@ func rowError(l *sqldb.LoadTarget, err error) (row plugins.RowError, ok bool) {
 	if isCascadeGuardError(err) {
 		return plugins.RowError{Code: plugins.RowConstraint, Cause: "the row changes a unique value, to which a table may refer that the account cannot see. " + seeChildrenHint}, true
 	}
-	e := serverErrorOf(err)
+	e := wire.ServerErrorOf(err)
 	row = plugins.RowError{Code: rowErrorCodes[e.Number], Cause: e.Message}
 	if row.Code == plugins.RowDuplicate || row.Code == plugins.RowConstraint {
 		row.Constraint = constraintIn(e.Message)

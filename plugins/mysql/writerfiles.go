@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
 )
 
 // fileStager renames no table, because RENAME cannot share a transaction with the look for rows of other sessions.
@@ -40,10 +41,10 @@ func createFileStaging(ctx context.Context, c sqldb.Conn, r sqldb.FileStaging) e
 
 // refuseFileStaging refuses a table whose rows a staging table would share or change.
 func (s *writeSession) refuseFileStaging(ctx context.Context, t *sqldb.Table) error {
-	if engine := t.Native.(*tableInfo).engine; !s.family.IsRelative() && !engineNamed(engine).allowsStaging {
+	if engine := t.Native.(*tableInfo).engine; !s.family.IsRelative() && !serverfacts.EngineNamed(engine).AllowsStaging {
 		return fmt.Errorf("the engine %s may keep the rows elsewhere", engine)
 	}
-	if s.flavor.copiesInstants || s.flavor.takesOffsets && s.config.Writes() == sqlconfig.Insert {
+	if s.flavor.CopiesInstants || s.flavor.TakesOffsets && s.config.Writes() == sqlconfig.Insert {
 		return nil
 	}
 	zoned, err := s.tableInZone(ctx, sqltext.Change{Verb: "UPDATE", Table: t.Quoted(quotes)})

@@ -3,6 +3,8 @@ package mysql
 import (
 	"slices"
 	"strings"
+
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // ON DUPLICATE KEY UPDATE changes the row that any unique key finds, and takes no condition. So its first assignment adds
@@ -46,5 +48,5 @@ func (s *sender) keyGuard(updates []string) []string {
 
 // isGuardError reports whether keyGuard has failed a statement. The message quotes the sum in every language.
 func isGuardError(err error) bool {
-	return isServerError(err, errOutOfRange) && strings.Contains(serverErrorOf(err).Message, largestNumber+" + ")
+	return wire.IsServerError(err, errOutOfRange) && strings.Contains(wire.ServerErrorOf(err).Message, largestNumber+" + ")
 }

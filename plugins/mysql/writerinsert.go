@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // preparedRows are the row counts of prepared INSERTs. A batch is cut into these sizes,
@@ -113,7 +114,7 @@ func (s *sender) insertPrepared(ctx context.Context, b *plugins.Batch, rows []in
 	if !ok {
 		var err error
 		p, err = s.session.prepare(ctx, s.preparedSQL(len(rows)), len(rows)*len(s.columns))
-		if isServerError(err, errCannotPrepare, errUnknownCommand, errNotSupported, errTooManyPrepared) { // the server or a proxy cannot, or has too many
+		if wire.IsServerError(err, wire.ErrCannotPrepare, wire.ErrUnknownCommand, wire.ErrNotSupported, wire.ErrTooManyPrepared) { // the server or a proxy cannot, or has too many
 			s.noPrepare = true
 			return s.insertText(ctx, b, rows)
 		}
@@ -169,7 +170,7 @@ func (s *sender) send(ctx context.Context, packet []byte, rows int) error {
 	s.UnitBytes += int64(len(packet))
 	first := !s.session.inTransaction
 	again := func(err error) bool {
-		return isServerError(err, errLockWait) && !s.rollbackOnTimeout || isServerError(err, errDeadlock) && first
+		return wire.IsServerError(err, wire.ErrLockWait) && !s.rollbackOnTimeout || wire.IsServerError(err, wire.ErrDeadlock) && first
 	}
 	return sqldb.DefaultBackoff().Do(ctx, again, func() error {
 		if !s.session.inTransaction {
@@ -189,7 +190,7 @@ func (s *sender) send(ctx context.Context, packet []byte, rows int) error {
 			got, err = s.session.readResponse()
 		}
 		err = finish(err)
-		if isServerError(err, errDeadlock) {
+		if wire.IsServerError(err, wire.ErrDeadlock) {
 			s.session.inTransaction = false
 		}
 		if err == nil && !s.session.inTransaction && s.tableInfo.transactional {

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // A sender whose statements run in the zone of the application must still store the instants that it has got:
@@ -63,7 +64,7 @@ func (z *zonedLoad) filledDefaults() []clockDefault {
 // instantSQL returns SQL for the instant whose text in UTC an expression has.
 func (s *sender) instantSQL(text string) string {
 	instant := "CONVERT_TZ(" + text + ", '+00:00', @@session.time_zone)"
-	if s.flavor.takesOffsets {
+	if s.flavor.TakesOffsets {
 		instant = "CONCAT(" + text + ", '+00:00')"
 	}
 	return "IF(" + text + " LIKE '0000%', " + text + ", " + instant + ")"
@@ -88,11 +89,11 @@ func (s *sender) whyLosesInstant(c *targetColumn) string {
 	switch {
 	case s.Config.Syncs() && isKey:
 		return "a sync cannot find the row by such a key"
-	case s.flavor.copiesInstants:
+	case s.flavor.CopiesInstants:
 		return ""
 	case s.Config.KeepsOld():
 		return "an update that keeps old values would move it"
-	case s.Config.Staging() && !s.flavor.takesOffsets:
+	case s.Config.Staging() && !s.flavor.TakesOffsets:
 		return "MySQL before 8.0.19 would move it on its way from the staging table"
 	}
 	return ""
@@ -117,7 +118,7 @@ func (s *sender) refuseLostInstants(b *plugins.Batch) {
 
 // sendInZone is loadOrInsert for all zones. It keeps the order of the rows.
 func (s *sender) sendInZone(ctx context.Context, b *plugins.Batch, rows []int32) error {
-	mayNeedTable := s.zoned != nil && len(s.zoned.hours) > 0 && !s.flavor.takesOffsets
+	mayNeedTable := s.zoned != nil && len(s.zoned.hours) > 0 && !s.flavor.TakesOffsets
 	from := 0
 	for at := 0; at < len(rows) && mayNeedTable; at++ {
 		if !s.hasRepeated(b, int(rows[at])) {
@@ -155,7 +156,7 @@ func (s *sender) createInstants(ctx context.Context) error {
 	}
 	name := sqlconn.Table{Schema: s.tableInfo.table.Schema, Name: fmt.Sprintf("weft_instants_%.8x", sha256.Sum256([]byte(columns)))}.Quoted(quotes)
 	_, err := s.session.Exec(ctx, "CREATE TEMPORARY TABLE IF NOT EXISTS "+name+" ("+columns+") ENGINE = InnoDB")
-	if isServerError(err, errDatabaseDenied, errTableDenied) {
+	if wire.IsServerError(err, wire.ErrDatabaseDenied, wire.ErrTableDenied) {
 		return sqlconn.Fatal("", plugins.ReasonPermission, "grant the account CREATE TEMPORARY TABLES",
 			"a time from the repeated hour of autumn needs a temporary table: %w", err)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // A statement must be smaller than max_allowed_packet. Binary values take twice their size in SQL
@@ -73,7 +74,7 @@ func (s *sender) loadLarge(ctx context.Context, b *plugins.Batch, rows []int32) 
 		}
 		from = at + 1
 		if err := s.loadAll(ctx, b, rows[at:from]); err != nil {
-			if isServerError(err, errLockWait, errDeadlock) || !s.loadRefused(err) {
+			if wire.IsServerError(err, wire.ErrLockWait, wire.ErrDeadlock) || !s.loadRefused(err) {
 				return err
 			}
 			s.refuseLarge(s.large[n])

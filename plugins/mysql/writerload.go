@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // loadChunk is the size of the packets in which LOAD DATA's input goes out. They are small, so
@@ -116,7 +117,7 @@ func (s *sender) loadAll(ctx context.Context, b *plugins.Batch, rows []int32) er
 	case errors.Is(err, errLoadMismatch):
 		s.loadFailures++
 		s.loadPause = 1<<min(s.loadFailures, 7) - 1
-	case isServerError(err, errDeadlock), isServerError(err, errLockWait) && s.rollbackOnTimeout:
+	case wire.IsServerError(err, wire.ErrDeadlock), wire.IsServerError(err, wire.ErrLockWait) && s.rollbackOnTimeout:
 		s.session.inTransaction = false
 	}
 	return err

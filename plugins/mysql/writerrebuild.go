@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // A table is built anew as a copy, which one RENAME puts in its place. Views and privileges know a table by its name, so
@@ -127,7 +128,7 @@ func (d ddl) createSpare(ctx context.Context, s sqldb.Session, r *sqldb.Rebuild)
 	}
 	adjustments, err := d.Adjust(ctx, s.Query, &sqlddl.Table{}, &spare, true)
 	for _, a := range adjustments {
-		if err := sqldb.ExecAll(ctx, s, a.Statements...); err != nil && serverErrorOf(err) == nil { // the end of the commit reports a refusal
+		if err := sqldb.ExecAll(ctx, s, a.Statements...); err != nil && wire.ServerErrorOf(err) == nil { // the end of the commit reports a refusal
 			return nil, err
 		}
 	}

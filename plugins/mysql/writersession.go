@@ -18,6 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // writeSession is a writer's connection, with one transaction at a time. The library runs ordinary
@@ -66,7 +67,7 @@ func dialSession(ctx context.Context, login sqlconn.Login, list []sessionStateme
 	}
 	for _, step := range slices.Concat(c.family.session, list) {
 		_, err := c.Exec(ctx, step.statement)
-		if err != nil && !(step.optional && serverErrorOf(err) != nil) {
+		if err != nil && !(step.optional && wire.ServerErrorOf(err) != nil) {
 			c.Close()
 			return nil, fmt.Errorf("prepare the session with %q: %w", step.statement, err)
 		}
@@ -134,7 +135,7 @@ func (s *writeSession) beginRequest(ctx context.Context) (finish func(error) err
 			s.broken = true
 			return context.Cause(ctx)
 		}
-		if err == nil || serverErrorOf(err) != nil {
+		if err == nil || wire.ServerErrorOf(err) != nil {
 			return err
 		}
 		s.broken = true
@@ -272,16 +273,16 @@ func (s *writeSession) parseOK(p []byte) (a okPacket, err error) {
 	}
 	switch p[0] {
 	case headerError:
-		return a, parseError(p)
+		return a, wire.ParseError(p)
 	case headerOK:
 	default:
 		return a, fmt.Errorf("read answer: it begins with %#x", p[0])
 	}
-	rows, next := lengthEncodedInt(p, 1)
+	rows, next := wire.LengthEncodedInt(p, 1)
 	if next >= 0 && next < len(p) && p[next] == 254 {
 		next += 9 // the last id that was made: any 64 bits
 	} else if next >= 0 {
-		_, next = lengthEncodedInt(p, next)
+		_, next = wire.LengthEncodedInt(p, next)
 	}
 	if next < 0 || len(p) < next+4 {
 		return a, errors.New("read answer: it is too short")

@@ -59,7 +59,7 @@ func requirePlainTable(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error
 	if tableType != "" {
 		return &sqldb.UnsafeSwapError{Why: "it is " + tableType}
 	}
-	if s := c.(*writeSession); !s.flavor.showsHistograms || s.family.IsRelative() {
+	if s := c.(*writeSession); !s.flavor.ShowsHistograms || s.family.IsRelative() {
 		return nil
 	}
 	column, err := sqlconn.FirstValue(c.Query(ctx, "SELECT column_name FROM information_schema.column_statistics WHERE schema_name = "+schemaOrDefault+
@@ -151,7 +151,7 @@ func likenessOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (likeness, e
 	var checks []string
 	for _, check := range shown.checks {
 		name := check.name
-		if number, isGenerated := strings.CutPrefix(name, t.Name+"_chk_"); isGenerated && !c.(*writeSession).flavor.isMariaDB() {
+		if number, isGenerated := strings.CutPrefix(name, t.Name+"_chk_"); isGenerated && !c.(*writeSession).flavor.IsMariaDB() {
 			name = "_chk_" + number
 		}
 		checks = append(checks, name)

@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 var writerDialect = sqldb.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 64, LockClause: " FOR UPDATE", CreateCheckpoints: createCheckpoints}
@@ -21,8 +22,8 @@ var writerSystem = sqldb.System{
 	Suspender: suspender, Triggers: triggerSuspender, ListCounters: listCounters, FindTable: findTable, ShowState: showTargetState, FindInterference: findInterference,
 	ExplainSlowLoad: explainSlowLoad, PlanMirror: planMirror, ListIdentities: listIdentities,
 	ErrorClassifier: sqldb.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isLockConflict, RowError: rowError, WrapError: wrapWriteError,
-		IsTableMissing:  func(err error) bool { return isServerError(err, errNoSuchTable) },
-		IsCommitUnknown: func(err error) bool { return isServerError(err, errShutdown, errConnectionKilled) },
+		IsTableMissing:  func(err error) bool { return wire.IsServerError(err, wire.ErrNoSuchTable) },
+		IsCommitUnknown: func(err error) bool { return wire.IsServerError(err, wire.ErrShutdown, wire.ErrConnectionKilled) },
 	},
 }
 

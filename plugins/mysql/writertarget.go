@@ -15,6 +15,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // tableInfo describes the target table from the catalog.
@@ -88,7 +90,7 @@ func (s *writeSession) readSRIDs(ctx context.Context, table *tableInfo) error {
 		}
 		c.SRID = new(uint32)
 		rows, err := s.Query(ctx, query, table.table.Schema, table.table.Name, c.Name)
-		if err != nil && serverErrorOf(err) == nil { // a derivative of MySQL may lack that field
+		if err != nil && wire.ServerErrorOf(err) == nil { // a derivative of MySQL may lack that field
 			return err
 		}
 		if len(rows) > 0 {
@@ -149,7 +151,7 @@ func (s *writeSession) checkWritable(table *tableInfo) error {
 		return sqlconn.Fatal(op, plugins.ReasonConfig,
 			"ALTER TABLE "+table.table.Quoted(quotes)+" ENGINE = InnoDB; or set exactlyOnce to false, with which rows may be written twice after a failure",
 			"its engine %s has no transactions, so that rows and checkpoint cannot be written together", table.engine)
-	case s.config.Staging() && !s.family.IsRelative() && !engineNamed(table.engine).allowsStaging:
+	case s.config.Staging() && !s.family.IsRelative() && !serverfacts.EngineNamed(table.engine).AllowsStaging:
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "write to the table that has the rows; or copy in mode direct, with a preSql that empties this one",
 			"its engine %s may keep the rows elsewhere, so a staging table would share them", table.engine)
 	}
@@ -190,7 +192,7 @@ var roundedFloat = lazyregexp.New(`^(?i)(?:float|double)\((\d+),(\d+)\)`)
 
 // setKind sets the column's kind and limits from its declared type.
 func (c *columnInfo) setKind(characters, precision, scale, fraction int) {
-	if width := integerBytes[c.dataType]; width > 0 {
+	if width := serverfacts.IntegerBytes[c.dataType]; width > 0 {
 		c.Kind, c.Length = pick.If(c.unsigned, plugins.KindUint64, plugins.KindInt64), width
 		return
 	}

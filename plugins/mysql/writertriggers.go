@@ -14,6 +14,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/serverfacts"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // The server cannot disable a trigger. So weft stores its statement, drops it, and creates it again as mysqldump would. An
@@ -64,7 +66,7 @@ func roleShowsTriggers(ctx context.Context, c sqldb.Conn, schema string) (bool, 
 		return false, err
 	}
 	grants, err := sqlconn.FirstColumn(c.Query(ctx, "SHOW GRANTS"))
-	return showsTriggers(grants, sqlconn.Table{Schema: schema, Name: "*"}, true), err
+	return serverfacts.ShowsTriggers(grants, sqlconn.Table{Schema: schema, Name: "*"}, true), err
 }
 
 // prepareTrigger is sqldb.TriggerSuspender.Prepare.
@@ -95,7 +97,7 @@ func prepareTrigger(ctx context.Context, c sqldb.Conn, t *sqldb.Trigger) error {
 	// The server checks all privileges before it notices that the trigger in FOLLOWS is missing.
 	_, err = c.Exec(ctx, "CREATE"+definerClause(definer)+" TRIGGER "+quote(t.Schema)+"._weft_trial "+timing+" "+change+" ON "+
 		quote(t.Schema)+"."+quote(t.Table)+" FOR EACH ROW FOLLOWS _weft_missing DO 0")
-	if isServerError(err, errNoSuchOtherMySQL, errNoSuchOtherMaria) {
+	if wire.IsServerError(err, errNoSuchOtherMySQL, errNoSuchOtherMaria) {
 		return nil
 	}
 	return refuseDeniedTrigger(*t, err)
@@ -131,7 +133,7 @@ func prepareEvent(ctx context.Context, c sqldb.Conn, t *sqldb.Trigger) error {
 	var definer, mode, collation string
 	sqlconn.Scan(row, &definer, &mode, &t.Charset, &collation)
 	alter := "ALTER" + definerClause(definer) + " EVENT " + quote(t.Schema) + "."
-	if _, err := c.Exec(ctx, alter+"_weft_missing ENABLE"); !isServerError(err, errNoSuchEvent) {
+	if _, err := c.Exec(ctx, alter+"_weft_missing ENABLE"); !wire.IsServerError(err, errNoSuchEvent) {
 		return err
 	}
 	t.SQL = sessionOfTrigger(mode, t.Charset, collation)
@@ -148,9 +150,9 @@ var errDroppedMeanwhile = &plugins.Error{Class: plugins.Transient, Reason: plugi
 func refuseDeniedTrigger(t sqldb.Trigger, err error) error {
 	otherwise := ". Or " + pick.If(t.Kind == sqldb.KindEvent, "disable", "drop") + " the " + t.Kind + " in the target"
 	switch {
-	case isServerError(err, errLogNeedsSuper):
+	case wire.IsServerError(err, errLogNeedsSuper):
 		return sqldb.RefuseTrigger(t, "set log_bin_trust_function_creators = 1 in the target, or grant the account SUPER"+otherwise, err)
-	case isServerError(err, errPrivilegeNeeded, errTableDenied, errDatabaseDenied):
+	case wire.IsServerError(err, wire.ErrPrivilegeNeeded, wire.ErrTableDenied, wire.ErrDatabaseDenied):
 		return sqldb.RefuseTrigger(t, "grant the account the privilege that the server names"+otherwise, err)
 	}
 	return err
@@ -206,7 +208,7 @@ func suspendTriggers(ctx context.Context, c sqldb.Conn, list []sqldb.Trigger) (e
 		} else {
 			_, err = c.Exec(ctx, "DROP TRIGGER IF EXISTS "+quote(t.Schema)+"."+quote(t.Name))
 		}
-		if err != nil && !isServerError(err, errNoSuchEvent) {
+		if err != nil && !wire.IsServerError(err, errNoSuchEvent) {
 			return err
 		}
 	}
@@ -221,8 +223,8 @@ func resumeTriggers(ctx context.Context, c sqldb.Conn, list []sqldb.Trigger) err
 			err = execAsCreator(ctx, c, t, statement)
 		}
 		switch {
-		case err == nil, isServerError(err, errTriggerExists):
-		case isServerError(err, errNoSuchEvent), isServerError(err, errNoSuchTable) && isTableGone(ctx, c, t):
+		case err == nil, wire.IsServerError(err, errTriggerExists):
+		case wire.IsServerError(err, errNoSuchEvent), wire.IsServerError(err, wire.ErrNoSuchTable) && isTableGone(ctx, c, t):
 			return sqldb.ErrTriggerGone
 		default:
 			return err

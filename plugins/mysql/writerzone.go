@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
 // A writer's session is in UTC, where each TIMESTAMP has one text. It changes to the zone of the application for a
@@ -73,7 +74,7 @@ func (s *writeSession) showZoned(ctx context.Context, name string) (*zonedTable,
 	words := scanShown(name).SplitDots()
 	schema, table := words.ReadTable("")
 	shown, err := showTable(ctx, s.Query, sqlconn.Table{Schema: schema, Name: table}, s.family)
-	if isServerError(err, errNoSuchTable, errTableDenied) {
+	if wire.IsServerError(err, wire.ErrNoSuchTable, wire.ErrTableDenied) {
 		return &zonedTable{shownTable: new(shownTable)}, nil
 	}
 	if err != nil {
@@ -145,7 +146,7 @@ func (s *writeSession) copyInZone(ctx context.Context, t *zonedTable, change sql
 	var values []string
 	for i, item := range list.List() {
 		value := item.Text()
-		if c := t.column(names.Names()[i]); c != nil && c.isTimestamp() && s.flavor.takesOffsets {
+		if c := t.column(names.Names()[i]); c != nil && c.isTimestamp() && s.flavor.TakesOffsets {
 			value = fmt.Sprintf("IF(UNIX_TIMESTAMP(%[1]s) > 0, CONCAT(%[2]s + INTERVAL UNIX_TIMESTAMP(%[1]s) SECOND, '+00:00'), %[1]s)", value, epoch)
 		}
 		values = append(values, value)
@@ -210,7 +211,7 @@ func (s *writeSession) alterInZone(ctx context.Context, t *zonedTable, change sq
 
 // wouldMoveInstants reports whether a table has a time that MySQL changes when it passes the rows through a table of its own.
 func (s *writeSession) wouldMoveInstants(ctx context.Context, t *zonedTable, table string) (bool, error) {
-	if s.flavor.copiesInstants || len(t.timestamps()) == 0 {
+	if s.flavor.CopiesInstants || len(t.timestamps()) == 0 {
 		return false, nil
 	}
 	hours, err := s.repeatedHours(ctx)
@@ -225,7 +226,7 @@ func (s *writeSession) wouldMoveInstants(ctx context.Context, t *zonedTable, tab
 // foreign key, which weft can do by itself. Any other copy is refused.
 func (s *writeSession) alterWithoutCopy(ctx context.Context, statement string, failure error) error {
 	const errNeedsCopy, errNeedsCopyBecause = 1845, 1846
-	if !isServerError(failure, errNeedsCopy, errNeedsCopyBecause) {
+	if !wire.IsServerError(failure, errNeedsCopy, errNeedsCopyBecause) {
 		return failure
 	}
 	change := sqltext.ChangeIn(statement)
