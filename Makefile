@@ -55,7 +55,7 @@ test: ## run the short tests, a sample of each feature, with MariaDB, PostgreSQL
 test-changed: ## run the tests that uncommitted changes and the newest COMMITS=1 can affect; of the long ones, what fits into MINUTES=15
 	@$(call suite,changed -commits $(or $(COMMITS),1) -minutes $(or $(MINUTES),15))
 
-test-all: ## run all tests, with all servers, but not the suites that have passed on these files (PKG as above; TESTFLAGS=-count=1: those too; SHARD=2/8: the second of eight equal shares)
+test-all: ## run all tests, with all servers, but not the suites that have passed on these files, here or in the gate (PKG as above; TESTFLAGS=-count=1: those too; SHARD=2/8: the second of eight equal shares)
 	@$(call suite,all)
 
 test-status: ## list the suites of test-all that have failed, and those that have not run

@@ -3,7 +3,7 @@
 //
 //	suite short     the short tests of all packages
 //	suite long      all other tests
-//	suite all       both, without the suites that have passed on the present files
+//	suite all       both, without the suites that have passed on the present files, also in the gate
 //	suite status    lists what "all" has found to fail, and what it has not run
 //	suite changed   the tests that the uncommitted changes and the newest commits can affect
 //
@@ -13,5 +13,5 @@
 // and tells when a suite hangs.
 // All suites of a run borrow their servers from one cluster.Pool.
 //
-// The commands short and long choose their tests by the files alone. Only changed asks git, and only all has a memory.
+// The commands short and long choose their tests by the files alone. Only changed asks git, and only all leaves out what has passed.
 package main

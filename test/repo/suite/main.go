@@ -22,6 +22,7 @@ import (
 type options struct {
 	command string
 	root    string // of the module
+	cache   string // the folder that all clones on this machine share
 	folder  string
 	parts   []string // empty for all
 	shard   shard
@@ -40,6 +41,9 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
 	o, err := parseArguments(os.Args[1:])
+	if err == nil {
+		o.cache, err = testenv.CacheDir()
+	}
 	if err == nil {
 		err = o.run(ctx, os.Stdout)
 	}
@@ -92,15 +96,15 @@ func (o options) run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	var saved *savedResults
-	if o.command == "status" || o.command == "all" && playsUsualTests(o.goFlags) {
-		if saved, err = readSavedResults(o.root, plan); err != nil {
+	if o.command == "status" || playsUsualTests(o.goFlags) {
+		if saved, err = readSavedResults(o.root, o.cache, plan); err != nil {
 			return err
 		}
 	}
 	switch {
 	case o.command == "status":
 		return saved.printStatus(out, plan, o.machine)
-	case saved != nil && !hasFlag(o.goFlags, "count"):
+	case o.command == "all" && saved != nil && !hasFlag(o.goFlags, "count"):
 		plan = saved.withoutPassed(out, plan)
 	}
 	if o.dryRun {
@@ -121,19 +125,22 @@ func (o options) play(ctx context.Context, out io.Writer, plan plan, saved *save
 	}
 	report := newReport(out, o.goFlags)
 	tester := &tester{root: o.root, machine: o.machine, flags: o.goFlags, report: report, isPreparing: testenv.IsPreparing}
-	if o.record || saved != nil { // a result from the cache of Go has no time, and may be of another seed
+	isFullRun := o.command == "all" && saved != nil
+	if o.record || isFullRun { // a result from the cache of Go has no time, and may be of another seed
 		tester.flags = slices.Concat([]string{"-count=1"}, o.goFlags)
 	}
 	if !hasFlag(o.goFlags, "timeout") { // it replaces the limit from the recorded time
 		tester.limitOf = hangLimit
 	}
-	if saved != nil {
+	if isFullRun {
 		if err := saved.chooseSeed(hasFlag(o.goFlags, "count")); err != nil {
 			return err
 		}
 		fmt.Fprintf(out, "The seed is %s=%s.\n", testenv.SeedVariable, saved.seed)
 		tester.environ = []string{testenv.SeedVariable + "=" + saved.seed}
 		report.save = saved.save
+	} else if saved != nil {
+		report.save = saved.saveForGate
 	}
 	pool, err := cluster.StartPool()
 	if err != nil {
@@ -148,7 +155,7 @@ func (o options) play(ctx context.Context, out io.Writer, plan plan, saved *save
 	}
 	plan.printLeftOut(out)
 	err = errors.Join(err, report.finish())
-	if err != nil && saved != nil {
+	if err != nil && isFullRun {
 		err = fmt.Errorf("%w\nmake test-status lists what is left, and make test-all goes on with it", err)
 	}
 	return err

@@ -74,7 +74,7 @@ func (m *module) options(args ...string) options {
 	m.t.Helper()
 	o, err := parseArguments(args)
 	m.must(err)
-	o.root, o.machine = m.root, twoCores
+	o.root, o.cache, o.machine = m.root, filepath.Join(m.root, "bin"), twoCores
 	return o
 }
 

@@ -22,17 +22,21 @@ import (
 // resultsFolder has the newest result of each suite, the output of those that have failed, and the seed.
 const resultsFolder = "bin/test-all"
 
+// gateFolder is a folder of the cache, because the gate may run in another clone. It has the newest result that a command
+// other than make test-all has found for each suite of the gate.
+const gateFolder = "gate"
+
 // savedResults is the memory of make test-all. A result counts while the files that can affect its suite are the same.
 type savedResults struct {
-	root string
-	seed string
+	root, cache string
+	seed        string
 	// inputs has the files that can affect the tests of each package.
 	inputs map[string][]*sourceFile
 	// digests has a digest of the inputs and of the tests of each suite.
 	digests map[suiteKey]string
 }
 
-// savedResult is the content of a suite's file in resultsFolder.
+// savedResult is the content of a suite's file in resultsFolder or gateFolder.
 type savedResult struct {
 	Digest string `json:"digest"`
 	Seed   string `json:"seed"`
@@ -47,12 +51,12 @@ func playsUsualTests(flags []string) bool {
 	return !slices.ContainsFunc(flags, func(flag string) bool { return !isHarmless(flag) })
 }
 
-func readSavedResults(root string, p plan) (*savedResults, error) {
+func readSavedResults(root, cache string, p plan) (*savedResults, error) {
 	files, err := readSourceFiles(root, p.graph)
 	if err != nil {
 		return nil, err
 	}
-	r := &savedResults{root: root, inputs: make(map[string][]*sourceFile), digests: make(map[suiteKey]string)}
+	r := &savedResults{root: root, cache: cache, inputs: make(map[string][]*sourceFile), digests: make(map[suiteKey]string)}
 	ofPackage := make(map[string][]byte)
 	for _, s := range p.suites() {
 		if ofPackage[s.dir] == nil {
@@ -70,23 +74,32 @@ func readSavedResults(root string, p plan) (*savedResults, error) {
 	return r, nil
 }
 
-// pathOf returns the file of a suite in resultsFolder, without an extension.
-func pathOf(key suiteKey) string {
-	return filepath.Join(resultsFolder, strings.ReplaceAll(key.dir, "/", "-")+"."+key.part)
+// pathOf returns the file of a suite in a folder of results, without an extension.
+func pathOf(folder string, key suiteKey) string {
+	return filepath.Join(folder, strings.ReplaceAll(key.dir, "/", "-")+"."+key.part)
 }
 
-// resultOf returns the saved result of a suite. It is zero if the suite has never ended, or if its file is damaged.
-func (r *savedResults) resultOf(key suiteKey) (saved savedResult) {
-	text, err := os.ReadFile(filepath.Join(r.root, pathOf(key)+".json"))
+// readResult returns the result of a suite in a folder. It is zero if the suite has never ended, or if its file is damaged.
+func readResult(folder string, key suiteKey) (saved savedResult) {
+	text, err := os.ReadFile(pathOf(folder, key) + ".json")
 	if err != nil || json.Unmarshal(text, &saved) != nil {
 		return savedResult{}
 	}
 	return saved
 }
 
+// resultOf returns what make test-all has found for a suite.
+func (r *savedResults) resultOf(key suiteKey) savedResult {
+	return readResult(filepath.Join(r.root, resultsFolder), key)
+}
+
+// hasPassed reports whether a suite has passed on the present files. The gate has another seed, so it cannot undo a failure
+// of the full run.
 func (r *savedResults) hasPassed(s suite) bool {
-	saved := r.resultOf(s.key)
-	return saved.Passed && saved.Digest == r.digests[s.key]
+	passed := func(saved savedResult) bool { return saved.Passed && saved.Digest == r.digests[s.key] }
+	own := r.resultOf(s.key)
+	hasFailed := own.Digest != "" && !own.Passed
+	return passed(own) || !hasFailed && passed(readResult(filepath.Join(r.cache, gateFolder), s.key))
 }
 
 // withoutPassed leaves out the suites that have passed on the present files.
@@ -114,9 +127,27 @@ func (r *savedResults) chooseSeed(isNewRun bool) error {
 	return os.WriteFile(file, []byte(r.seed+"\n"), 0o644)
 }
 
-// save stores the result of a suite that has ended. If somebody has edited an input since the start of the run, the suite
-// may have tested either version. Its result then counts for none.
+// save stores the result of a suite of the full run.
 func (r *savedResults) save(s *result) error {
+	return r.saveIn(filepath.Join(r.root, resultsFolder), s)
+}
+
+// saveForGate stores the result of a suite of the gate. A result from the cache of Go does not count, because Go does not
+// know the sources of the program that a test builds.
+func (r *savedResults) saveForGate(s *result) error {
+	if s.isCached || !slices.Contains([]string{short, core, race}, s.key.part) {
+		return nil
+	}
+	folder := filepath.Join(r.cache, gateFolder)
+	if err := os.MkdirAll(folder, 0o755); err != nil {
+		return err
+	}
+	return r.saveIn(folder, s)
+}
+
+// saveIn stores the result of a suite that has ended. If somebody has edited an input since the start of the run, the suite
+// may have tested either version. Its result then counts for none.
+func (r *savedResults) saveIn(folder string, s *result) error {
 	digest, isSuite := r.digests[s.key]
 	if !isSuite {
 		return nil
@@ -128,7 +159,7 @@ func (r *savedResults) save(s *result) error {
 	if err != nil {
 		return err
 	}
-	name := filepath.Join(r.root, pathOf(s.key))
+	name := pathOf(folder, s.key)
 	if !s.hasPassed {
 		err = os.WriteFile(name+".log", []byte(s.printed.String()), 0o644)
 	} else if err = os.Remove(name + ".log"); errors.Is(err, fs.ErrNotExist) {
@@ -152,7 +183,7 @@ func (r *savedResults) printStatus(out io.Writer, p plan, m machine) error {
 			notRun = append(notRun, name+"has passed, but its files have changed")
 		default:
 			tests := cmp.Or(strings.Join(saved.FailedTests, ", "), "its test program")
-			failed = append(failed, fmt.Sprintf("%s%s, with %s=%s: see %s.log", name, tests, testenv.SeedVariable, saved.Seed, pathOf(s.key)))
+			failed = append(failed, fmt.Sprintf("%s%s, with %s=%s: see %s.log", name, tests, testenv.SeedVariable, saved.Seed, pathOf(resultsFolder, s.key)))
 		}
 		left = append(left, s)
 	}

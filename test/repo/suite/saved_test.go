@@ -57,6 +57,38 @@ func TestFullRunGoesOnWithWhatHasNotPassed(t *testing.T) {
 	wantLines(t, out, `^3 passed, 0 failed$`)
 }
 
+func TestFullRunCountsWhatTheGateHasPassedInAnotherClone(t *testing.T) {
+	t.Setenv(testenv.SeedVariable, "")
+	files := map[string]string{partsFile: "p core\n\tTestCore\np wide\n\tTestWide\n", timesFile: "",
+		"p/a_test.go": shortTest(""), "p/b_test.go": testFile("TestCore", ""), "p/c_test.go": testFile("TestWide", ""),
+		"random/a_test.go": shortTest(`if os.Getenv("` + testenv.SeedVariable + `") != "" { t.Error("lost row") }`)}
+	m, clone := newModule(t, files), newModule(t, files)
+	inClone := func(args ...string) string {
+		var out strings.Builder
+		o := clone.options(args...)
+		o.cache = m.options("all").cache
+		m.must(o.run(t.Context(), &out))
+		return out.String()
+	}
+	inClone("short", "--", "-count=1", "-run", "TestShort")
+	out, _ := m.call("status")
+	wantLines(t, out, `^Of 4 suites, 0 have passed`)
+
+	inClone("short", "--", "-count=1")
+	inClone("long", "--", "-count=1")
+	out, _ = m.call("status")
+	wantLines(t, out, `^not run:\n +p \(wide\)\nOf 4 suites, 3 have passed`)
+	out, err := m.call("all")
+	m.must(err)
+	wantLines(t, out, `^3 of 4 suites have passed`, `^1 passed, 0 failed$`)
+
+	_, _ = m.call("all", "-folder", "random", "--", "-count=1") // it fails with the seed of the full run
+	wantLines(t, inClone("short"), `^2 passed, 0 failed$`)
+	m.write("p/a_test.go", "\n")
+	out, _ = m.call("status")
+	wantLines(t, out, `^Of 4 suites, 0 have passed, 1 have failed`)
+}
+
 func TestOnlyAWholeSuiteOnUnchangedFilesCountsAsPassed(t *testing.T) {
 	t.Parallel()
 	m := newModule(t, map[string]string{
