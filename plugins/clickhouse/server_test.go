@@ -54,6 +54,10 @@ func newDatabase(t *testing.T, server *cluster.ClickHouse, statements ...string)
 	d := database{t, server, "d" + rand.Text()}
 	_, err := server.Query(t.Context(), "default", "CREATE DATABASE "+d.name)
 	must(t, err)
+	t.Cleanup(func() { // each table takes some of the server's time, also when it is idle
+		_, err := server.Query(context.Background(), "default", "DROP DATABASE "+d.name)
+		must(t, err)
+	})
 	d.run(statements...)
 	return d
 }

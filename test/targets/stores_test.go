@@ -26,6 +26,9 @@ func inClickHouse(flags ...string) func(*testing.T, *site) schema {
 		clickhouse := server(t, "ClickHouse", func(ctx context.Context) (*cluster.ClickHouse, error) { return cluster.BorrowClickHouse(ctx, "UTC") })
 		database := newName()
 		dbrig.Must(clickhouse.Query(t.Context(), "default", "CREATE DATABASE "+database))(t)
+		t.Cleanup(func() { // each table takes some of the server's time, also when it is idle
+			dbrig.Must(clickhouse.Query(context.Background(), "default", "DROP DATABASE "+database))(t)
+		})
 		return func(table string) *place {
 			return &place{url: "clickhouse://" + clickhouse.Addr + "/" + database + "/" + table, flags: flags,
 				read: func() ([]row, error) {
