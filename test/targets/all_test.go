@@ -6,7 +6,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/check/scenario"
 	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
@@ -24,59 +23,44 @@ func TestGateOnYARN(t *testing.T) {
 	playTargets(t, onYARN, named("append/kills", "CDC/columns"), "hive-partition")
 }
 
-// Each of these tests is a part of its own. With the gate they play each cell on one machine. Those of the simulated
-// databases are in simulated_test.go.
+// With the gate, these tests play the share of each target on one machine. Those of the simulated databases are in simulated_test.go.
 
-func TestCellsOfDatabases(t *testing.T)       { playGroup(t, databases) }
-func TestCellsOfTextFolders(t *testing.T)     { playGroup(t, textFolders) }
-func TestCellsOfSingleFiles(t *testing.T)     { playGroup(t, singleFiles) }
-func TestCellsOfRemoteFolders(t *testing.T)   { playGroup(t, remoteFolders) }
-func TestCellsOfHive(t *testing.T)            { playGroup(t, hiveTables) }
-func TestCellsOfIcebergAndHBase(t *testing.T) { playGroup(t, icebergAndHBase) }
-func TestCellsOfPaimonVariants(t *testing.T)  { playGroup(t, paimonVariants) }
-func TestCellsOfClickHouse(t *testing.T)      { playGroup(t, clickHouseTables) }
-func TestCellsOfDocumentStores(t *testing.T)  { playGroup(t, documentStores) }
-func TestCellsOfKafka(t *testing.T)           { playGroup(t, topics) }
+func TestCellsOfDatabases(t *testing.T)         { playGroup(t, databases) }
+func TestCellsOfLocalFiles(t *testing.T)        { playGroup(t, localFiles) }
+func TestCellsOfRemoteFolders(t *testing.T)     { playGroup(t, remoteFolders) }
+func TestCellsOfHive(t *testing.T)              { playGroup(t, hiveTables) }
+func TestCellsOfTransactionalHive(t *testing.T) { playGroup(t, transactionalTables) }
+func TestCellsOfIcebergAndHBase(t *testing.T)   { playGroup(t, icebergAndHBase) }
+func TestCellsOfPaimon(t *testing.T)            { playGroup(t, paimonTables) }
+func TestCellsOfClickHouse(t *testing.T)        { playGroup(t, clickHouseTables) }
+func TestCellsOfDocumentStores(t *testing.T)    { playGroup(t, documentStores) }
+func TestCellsOfKafka(t *testing.T)             { playGroup(t, topics) }
 
-// Three groups are too slow for one part, so their modes are divided.
-
-func TestCellsOfTypedFoldersAdd(t *testing.T)    { playModes(t, typedFolders, adds) }
-func TestCellsOfTypedFoldersChange(t *testing.T) { playModes(t, typedFolders, replaces, merges) }
-
-func TestCellsOfPaimonAdd(t *testing.T)   { playModes(t, paimonTables, adds, replaces) }
-func TestCellsOfPaimonMerge(t *testing.T) { playModes(t, paimonTables, merges) }
-
-func TestCellsOfTransactionalHiveAdd(t *testing.T)     { playModes(t, transactionalTables, adds) }
-func TestCellsOfTransactionalHiveReplace(t *testing.T) { playModes(t, transactionalTables, replaces) }
-func TestCellsOfTransactionalHiveMerge(t *testing.T)   { playModes(t, transactionalTables, merges) }
-
-func adds(m *mode) bool     { return m.Effect == scenario.Adds && !replaces(m) }
-func replaces(m *mode) bool { return m == replace || m == oneDay }
-func merges(m *mode) bool   { return !adds(m) && !replaces(m) }
-
-func playGroup(t *testing.T, g group) { playModes(t, g, adds, replaces, merges) }
-
-func playModes(t *testing.T, g group, kinds ...func(*mode) bool) {
-	var names []string
-	for _, target := range targets {
-		if target.group == g {
-			names = append(names, target.name)
+func playGroup(t *testing.T, g group) {
+	for _, x := range targets {
+		if x.group == g {
+			isInShare := inShare(t, x, x.depth())
+			playTargets(t, onOneMachine, func(c cell) bool { return isInShare(c) && (*playsAll || !isInGate(c)) }, x.name)
 		}
 	}
-	playTargets(t, onOneMachine, func(c cell) bool {
-		return (*playsAll || !isInGate(c)) && slices.ContainsFunc(kinds, func(has func(*mode) bool) bool { return has(c.mode) })
-	}, names...)
 }
 
-// These tests play each cell of Hive's external tables on Hadoop 2.7 and Hive 2.3, as two users.
+// inShare chooses the share of a target on one machine, or with -all each cell. WEFT_SEED chooses the modes.
+func inShare(t *testing.T, x *target, d depth) func(cell) bool {
+	var names []string
+	for _, c := range shareOf(t, cellsOf(x, &site{readsLocalFiles: true, pause: pauseCommand}), d, randomOf(t, testenv.Seed(t))) {
+		names = append(names, c.name())
+	}
+	return named(names...)
+}
 
-func TestCellsOfOldHiveAdd(t *testing.T)     { playOldHive(t, adds) }
-func TestCellsOfOldHiveReplace(t *testing.T) { playOldHive(t, replaces) }
-func TestCellsOfOldHiveMerge(t *testing.T)   { playOldHive(t, merges) }
-
-func playOldHive(t *testing.T, isChosen func(*mode) bool) {
+// TestCellsOfOldHive plays Hive's external tables on Hadoop 2.7 and Hive 2.3, as two users.
+func TestCellsOfOldHive(t *testing.T) {
 	const needsHive4 = "sync/made by its owner: web requests" // before Hive 4, weft adds no column to a table with the owner's key
-	playTargets(t, withOldCluster, func(c cell) bool { return isChosen(c.mode) && c.name() != needsHive4 }, "hive", "hive-partition")
+	for _, name := range []string{"hive", "hive-partition"} {
+		isInShare := inShare(t, targetNamed(name), likeAnother)
+		playTargets(t, withOldCluster, func(c cell) bool { return isInShare(c) && c.name() != needsHive4 }, name)
+	}
 }
 
 // TestMainJobOnOldYARN loads a partition of Hive 2.3 from containers, and kills the ApplicationMaster.

@@ -20,10 +20,11 @@
 //	refusals_test.go      each refusal that a cell expects
 //	sites_test.go         weft run, YARN with Kerberos, and Kubernetes
 //	gate_test.go          the fixed cells that .ci/run plays
-//	all_test.go           all other cells, which make test-all plays
+//	share_test.go         the rule that chooses the further cells of make test-all
+//	all_test.go           the tests that play them
 //	declarations_test.go  the modes that a target lacks, and the tables of the manual
 //	doctor_test.go        weft doctor --target, which plays the same nights on the server of a user
 //	simulated_test.go     the parsers of Oracle and Microsoft, and the commands that no cell has
 //
-// WEFT_SEED chooses the fault points. docs/internals/testing.md has the flags.
+// WEFT_SEED chooses the fault points and the modes. docs/internals/testing.md has the flags.
 package targets

@@ -15,7 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
-// These two tests play all cells of the simulated databases. Then the parsers of Oracle and Microsoft get each statement that
+// These two tests play the shares of the simulated databases. Then the parsers of Oracle and Microsoft get each statement that
 // weft has sent.
 
 func TestCellsOfOracle(t *testing.T) {
@@ -29,7 +29,8 @@ func TestCellsOfSQLServer(t *testing.T) {
 }
 
 func playCommands(t *testing.T, name string) {
-	t.Run(name, func(t *testing.T) { playCells(t, onOneMachine(t), targetNamed(name), func(cell) bool { return true }) })
+	x := targetNamed(name)
+	t.Run(name, func(t *testing.T) { playCells(t, onOneMachine(t), x, inShare(t, x, x.depth())) })
 	t.Run("linked tables", func(t *testing.T) { checkLinkedTables(t, newPatient(t, name)) })
 	t.Run("doctor", func(t *testing.T) { checkDoctor(t, name) })
 }

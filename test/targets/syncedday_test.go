@@ -9,20 +9,25 @@ import (
 )
 
 // TestSyncedDays plays weft sync with --partition on each plugin that keeps days in the rows of a table, and on a folder.
+// Three histories that the mode oneDay plays on each SQL database play here on the first one, or with -all on each.
 func TestSyncedDays(t *testing.T) {
 	for _, name := range []string{"sqlite", "mariadb", "postgresql", "oracle", "sqlserver", "iceberg", "paimon", "clickhouse", "csv"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := onOneMachine(t)
-			for _, h := range []history{
+			list := []history{
 				{name: historyOfKills, flags: smallUnits, play: playKills},
-				{name: "two tables", slots: 2, hasTwoTables: true, flags: smallUnits, play: playKills},
 				{name: "snapshots", play: playSnapshots},
 				{name: "snapshots without a key", lacksKey: true, play: playSnapshots},
-				{name: "empty day", play: playEmptyDay},
 				{name: "two days at once", flags: smallUnits, play: playTwoDays},
-				{name: "column in the source", play: playDayInTheSource},
-			} {
+			}
+			if *playsAll || targetNamed(name).depth() >= eachDelivery {
+				list = append(list,
+					history{name: "two tables", slots: 2, hasTwoTables: true, flags: smallUnits, play: playKills},
+					history{name: "empty day", play: playEmptyDay},
+					history{name: "column in the source", play: playDayInTheSource})
+			}
+			for _, h := range list {
 				t.Run(h.name, func(t *testing.T) { cell{targetNamed(name), syncedDay, h}.play(t, s) })
 			}
 		})

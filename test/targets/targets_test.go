@@ -91,15 +91,12 @@ type group int
 const (
 	databases group = iota
 	simulatedDatabases
-	textFolders
-	typedFolders
-	singleFiles
+	localFiles
 	remoteFolders
 	hiveTables
 	transactionalTables
 	icebergAndHBase
 	paimonTables
-	paimonVariants
 	clickHouseTables
 	documentStores
 	topics
@@ -117,6 +114,7 @@ const inRows, inNames = plugins.PartInRows, plugins.PartInNames
 // typedFolder is the kind of the folders that can follow a log.
 const typedFolder = "folder of Parquet, ORC or Avro"
 
+// targets begins with the cheapest one, and each kind with the target that stands for it. The method depth says why.
 var targets = []*target{
 	{name: "sqlite", plugin: "sqlite", kind: "SQL database", group: databases, days: inRows, modes: modes, open: inSQLite, isLocal: true},
 	{name: "mariadb", plugin: "mysql", kind: "SQL database", group: databases, days: inRows, modes: modes, open: inMariaDB,
@@ -125,16 +123,16 @@ var targets = []*target{
 	{name: "oracle", plugin: "oracle", kind: "SQL database", group: simulatedDatabases, days: inRows, modes: modes, open: inOracle, foldName: strings.ToUpper},
 	{name: "sqlserver", plugin: "sqlserver", kind: "SQL database", group: simulatedDatabases, days: inRows, modes: modes, open: inSQLServer},
 
-	{name: "csv", plugin: "txtfile", kind: "folder", group: textFolders, days: inNames, modes: modesOfFolders, open: inFolder("csv"), isLocal: true},
-	{name: "tsv", plugin: "txtfile", kind: "folder", group: textFolders, days: inNames, modes: modesOfFolders, open: inFolder("tsv"), isLocal: true},
-	{name: "jsonl", plugin: "txtfile", kind: "folder", group: textFolders, days: inNames, modes: modesOfFolders, open: inFolder("jsonl"), isLocal: true},
-	{name: "parquet", plugin: "txtfile", kind: typedFolder, group: typedFolders, days: inNames, modes: withoutUpsert, open: inFolder("parquet"), isLocal: true},
-	{name: "orc", plugin: "txtfile", kind: typedFolder, group: typedFolders, days: inNames, modes: withoutUpsert, open: inFolder("orc"), isLocal: true, foldName: strings.ToLower},
-	{name: "avro", plugin: "txtfile", kind: typedFolder, group: typedFolders, days: inNames, modes: withoutUpsert, open: inFolder("avro"), isLocal: true},
-	{name: "parquet-partitions", plugin: "txtfile", group: typedFolders, modes: []*mode{firstCopy, appending, increment, syncing, cdc},
+	{name: "csv", plugin: "txtfile", kind: "folder", group: localFiles, days: inNames, modes: modesOfFolders, open: inFolder("csv"), isLocal: true},
+	{name: "tsv", plugin: "txtfile", kind: "folder", group: localFiles, days: inNames, modes: modesOfFolders, open: inFolder("tsv"), isLocal: true},
+	{name: "jsonl", plugin: "txtfile", kind: "folder", group: localFiles, days: inNames, modes: modesOfFolders, open: inFolder("jsonl"), isLocal: true},
+	{name: "parquet", plugin: "txtfile", kind: typedFolder, group: localFiles, days: inNames, modes: withoutUpsert, open: inFolder("parquet"), isLocal: true},
+	{name: "orc", plugin: "txtfile", kind: typedFolder, group: localFiles, days: inNames, modes: withoutUpsert, open: inFolder("orc"), isLocal: true, foldName: strings.ToLower},
+	{name: "avro", plugin: "txtfile", kind: typedFolder, group: localFiles, days: inNames, modes: withoutUpsert, open: inFolder("avro"), isLocal: true},
+	{name: "parquet-partitions", plugin: "txtfile", group: localFiles, modes: []*mode{firstCopy, appending, increment, syncing, cdc},
 		isVariant: true, open: inFolder("parquet", "--column=bucket=id % 3", "--partition=bucket"), isLocal: true},
-	{name: "csv-file", plugin: "txtfile", kind: "single file", group: singleFiles, modes: modesOfFiles, open: inFile("csv")},
-	{name: "xlsx", plugin: "txtfile", kind: "single file", group: singleFiles, modes: modesOfFiles, open: inFile("xlsx"), lacksInstants: true},
+	{name: "csv-file", plugin: "txtfile", kind: "single file", group: localFiles, modes: modesOfFiles, open: inFile("csv")},
+	{name: "xlsx", plugin: "txtfile", kind: "single file", group: localFiles, modes: modesOfFiles, open: inFile("xlsx"), lacksInstants: true},
 	{name: "s3", plugin: "s3", kind: "folder", group: remoteFolders, days: inNames, modes: modesOfFolders, open: inBucket},
 	{name: "ftp", plugin: "ftp", kind: "folder on FTP", group: remoteFolders, modes: modesOfFolders, open: onFileServer(cluster.Vsftpd)},
 	{name: "sftp", plugin: "sftp", kind: "folder on SFTP", group: remoteFolders, modes: modesOfFolders, open: onFileServer(cluster.OpenSSH)},
@@ -146,10 +144,10 @@ var targets = []*target{
 		open: inHive("--writer=create=managed", "--writer=properties.transactional=true"), lacksInstants: true, foldName: strings.ToLower},
 	{name: "iceberg", plugin: "iceberg", kind: "Iceberg", group: icebergAndHBase, days: inRows, modes: withoutUpsert, open: inIceberg},
 	{name: "paimon", plugin: "paimon", kind: "Paimon", group: paimonTables, days: inRows, modes: modes, open: inPaimon()},
-	{name: "paimon-dynamic", plugin: "paimon", group: paimonVariants, modes: []*mode{upsert, cdc}, isVariant: true,
+	{name: "paimon-dynamic", plugin: "paimon", group: paimonTables, modes: []*mode{upsert, cdc}, isVariant: true,
 		open: inPaimon(`--writer=properties={"bucket": "-1", "dynamic-bucket.target-row-num": "4"}`)},
-	{name: "paimon-hdfs", plugin: "paimon", group: paimonVariants, modes: []*mode{appending}, isVariant: true, open: inPaimonOnHDFS},
-	{name: "paimon-s3", plugin: "paimon", group: paimonVariants, modes: []*mode{syncing}, isVariant: true, open: inPaimonOnS3},
+	{name: "paimon-hdfs", plugin: "paimon", group: paimonTables, modes: []*mode{appending}, isVariant: true, open: inPaimonOnHDFS},
+	{name: "paimon-s3", plugin: "paimon", group: paimonTables, modes: []*mode{syncing}, isVariant: true, open: inPaimonOnS3},
 	{name: "hbase", plugin: "hbase", kind: "HBase", group: icebergAndHBase, modes: []*mode{firstCopy, upsert, replace, syncing, cdc}, open: inHBase, hasKey: true},
 
 	{name: "clickhouse", plugin: "clickhouse", kind: "ClickHouse", group: clickHouseTables, days: inRows, modes: withoutUpsert, lacksNullLists: true, open: inClickHouse()},
