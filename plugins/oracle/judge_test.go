@@ -14,9 +14,11 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster/tns"
 )
 
+// The parser gets the statements of the other tests of this process, so it needs them to have run.
 func TestJudgeParsesEveryStatement(t *testing.T) {
-	sent, err := sqlfront.SentByTests(t.Context(), t.TempDir(), "^TestJudge")
-	must(t, err)
+	t.Parallel() // it goes on when all other tests have ended
+	newSchema(t)
+	sent := server.Statements()
 	wrong := []string{`SELECT * FROM "T" LIMIT 1 OFFSET 2`, `INSERT INTO "T" ("A") VALUE (:b1)`, `MERGE INTO t USING s WHEN MATCHED THEN UPDATE SET a = 1`, `DROP TABLE`}
 	refused, err := sqlfront.Parser(cluster.RunWithSQLcl).Refused(t.Context(), t.TempDir(), "testdata/Parse.java", append(sent, wrong...))
 	must(t, err)

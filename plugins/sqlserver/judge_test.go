@@ -12,11 +12,11 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster/tds"
 )
 
+// The parser gets the statements of the other tests of this process, so it needs them to have run.
 func TestJudgeParsesEveryStatement(t *testing.T) {
+	t.Parallel() // it goes on when all other tests have ended
 	s := newSchema(t)
-	sent, err := sqlfront.SentByTests(t.Context(), t.TempDir(), "^TestJudge")
-	s.must(err)
-	sent = tds.ForParser(sent)
+	sent := tds.ForParser(server.Statements())
 	wrong := []string{`SELECT * FROM [t] ORDER BY [a] LIMIT 1`, `INSERT INTO [t] ([a]) VALUE (1)`, `DROP TABLE IF EXISTS [t]`, // the last one needs 2016
 		`MERGE INTO t USING s ON t.a = s.a WHEN MATCHED THEN UPDATE SET a = 1`}
 	refused, err := sqlfront.Parser(cluster.RunWithScriptDom).Refused(t.Context(), t.TempDir(), "testdata/Parse.cs", append(sent, wrong...))

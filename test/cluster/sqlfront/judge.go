@@ -2,65 +2,20 @@ package sqlfront
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 )
 
-// logVariable names a file to which a closing server appends the statements that it has got.
-const logVariable = "WEFT_TEST_STATEMENTS"
-
 // Statements returns the different statements that the server has got.
 func (t *translator) Statements() []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return slices.Sorted(maps.Keys(t.known))
-}
-
-// logStatements writes that file, if there is one.
-func (t *translator) logStatements() error {
-	path := os.Getenv(logVariable)
-	if path == "" {
-		return nil
-	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
-	if err != nil {
-		return err
-	}
-	return errors.Join(json.NewEncoder(f).Encode(t.Statements()), f.Close())
-}
-
-// SentByTests runs the tests of this test program in another process, except those that match skip.
-// It returns the statements that their servers got. dir is for its files.
-func SentByTests(ctx context.Context, dir, skip string) (statements []string, err error) {
-	path := filepath.Join(dir, "statements.json")
-	tests := exec.CommandContext(ctx, os.Args[0], "-test.skip", skip)
-	tests.Env = append(os.Environ(), logVariable+"="+path)
-	if out, err := tests.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("run the tests: %w\n%s", err, out)
-	}
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	for lists := json.NewDecoder(f); err == nil; {
-		var list []string
-		err = lists.Decode(&list)
-		statements = append(statements, list...)
-	}
-	if err != io.EOF {
-		return nil, err
-	}
-	return statements, nil
 }
 
 // A Parser runs a source file with a vendor's parser. Its argument is a file of statements, each

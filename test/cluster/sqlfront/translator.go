@@ -113,5 +113,5 @@ func (t *translator) ask(sql string) (translation, error) {
 }
 
 func (t *translator) close() error {
-	return errors.Join(t.logStatements(), t.in.Close(), t.cmd.Wait(), os.RemoveAll(t.dir))
+	return errors.Join(t.in.Close(), t.cmd.Wait(), os.RemoveAll(t.dir))
 }
