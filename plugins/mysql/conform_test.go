@@ -25,7 +25,7 @@ func conformTable(s *schema, rows int) {
 	s.exec("INSERT INTO c VALUES "+strings.Join(values, ","), "ANALYZE TABLE c")
 }
 
-func TestConformance(t *testing.T) { onServers(t, testConformance) }
+func TestConformance(t *testing.T) { onMariaDBAnd(t, mysqlVersions, testConformance) }
 
 func testConformance(t *testing.T, s *schema, mariaDB bool) {
 	const rows = 400

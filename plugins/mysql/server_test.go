@@ -3,9 +3,11 @@ package mysql
 import (
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -40,18 +42,26 @@ func schemaOf(t testing.TB, db *cluster.Database) *schema {
 	return &schema{t: t, name: name, db: db}
 }
 
-// onServers runs a test on MariaDB and on MySQL.
+var onAllServers = flag.Bool("all", false, "run each test on each version of MySQL")
+
+// onServers runs a test on MariaDB, and on the oldest and the newest version of MySQL.
 func onServers(t *testing.T, test func(t *testing.T, s *schema, mariaDB bool)) {
-	onServersFrom(t, cluster.MySQL57, test)
+	versions := mysqlVersions
+	if len(versions) > 2 && !*onAllServers {
+		versions = []cluster.MySQLVersion{versions[0], versions[len(versions)-1]}
+	}
+	onMariaDBAnd(t, versions, test)
 }
 
-// onServersFrom is for features that older versions of MySQL do not have.
+// onServersFrom runs a test on MariaDB, and on each version of MySQL from the oldest that has its feature.
 func onServersFrom(t *testing.T, oldest cluster.MySQLVersion, test func(t *testing.T, s *schema, mariaDB bool)) {
+	onMariaDBAnd(t, slices.DeleteFunc(slices.Clone(mysqlVersions), func(v cluster.MySQLVersion) bool { return v < oldest }), test)
+}
+
+func onMariaDBAnd(t *testing.T, versions []cluster.MySQLVersion, test func(t *testing.T, s *schema, mariaDB bool)) {
 	t.Run("mariadb", func(t *testing.T) { test(t, newSchema(t), true) })
-	for _, version := range mysqlVersions {
-		if version >= oldest {
-			t.Run(string(version), func(t *testing.T) { test(t, schemaOf(t, shared.MySQL(t, version)), false) })
-		}
+	for _, version := range versions {
+		t.Run(string(version), func(t *testing.T) { test(t, schemaOf(t, shared.MySQL(t, version)), false) })
 	}
 }
 

@@ -121,7 +121,7 @@ func cellText(cell any, c plugins.Column) string {
 
 var tables atomic.Int64
 
-func TestWriterConformance(t *testing.T) { onServers(t, testWriterConformance) }
+func TestWriterConformance(t *testing.T) { onMariaDBAnd(t, mysqlVersions, testWriterConformance) }
 
 func testWriterConformance(t *testing.T, s *schema, mariaDB bool) {
 	if !mariaDB {
