@@ -25,22 +25,36 @@ func TestGateOnYARN(t *testing.T) {
 
 // With the gate, these tests play the share of each target on one machine. Those of the simulated databases are in simulated_test.go.
 
-func TestCellsOfDatabases(t *testing.T)         { playGroup(t, databases) }
-func TestCellsOfLocalFiles(t *testing.T)        { playGroup(t, localFiles) }
-func TestCellsOfRemoteFolders(t *testing.T)     { playGroup(t, remoteFolders) }
-func TestCellsOfHive(t *testing.T)              { playGroup(t, hiveTables) }
-func TestCellsOfTransactionalHive(t *testing.T) { playGroup(t, transactionalTables) }
-func TestCellsOfIcebergAndHBase(t *testing.T)   { playGroup(t, icebergAndHBase) }
-func TestCellsOfPaimon(t *testing.T)            { playGroup(t, paimonTables) }
-func TestCellsOfClickHouse(t *testing.T)        { playGroup(t, clickHouseTables) }
-func TestCellsOfDocumentStores(t *testing.T)    { playGroup(t, documentStores) }
-func TestCellsOfKafka(t *testing.T)             { playGroup(t, topics) }
+func TestCellsOfDatabases(t *testing.T)       { playGroup(t, databases) }
+func TestCellsOfLocalFiles(t *testing.T)      { playGroup(t, localFiles) }
+func TestCellsOfRemoteFolders(t *testing.T)   { playGroup(t, remoteFolders) }
+func TestCellsOfHive(t *testing.T)            { playGroup(t, hiveTables) }
+func TestCellsOfIcebergAndHBase(t *testing.T) { playGroup(t, icebergAndHBase) }
+func TestCellsOfPaimon(t *testing.T)          { playGroup(t, paimonTables) }
+func TestCellsOfPaimonVariants(t *testing.T)  { playGroup(t, paimonVariants) }
+func TestCellsOfClickHouse(t *testing.T)      { playGroup(t, clickHouseTables) }
+func TestCellsOfDocumentStores(t *testing.T)  { playGroup(t, documentStores) }
+func TestCellsOfKafka(t *testing.T)           { playGroup(t, topics) }
 
-func playGroup(t *testing.T, g group) {
+// Transactional tables are too slow for one part, so each of their two deliveries has a test.
+
+func TestCellsOfTransactionalHiveAdd(t *testing.T) {
+	playModes(t, transactionalTables, firstCopy, appending, increment)
+}
+
+func TestCellsOfTransactionalHiveReplace(t *testing.T) {
+	playModes(t, transactionalTables, replace, oneDay, syncing, cdc)
+}
+
+func playGroup(t *testing.T, g group) { playModes(t, g, append(modes, oneDay)...) }
+
+func playModes(t *testing.T, g group, chosen ...*mode) {
 	for _, x := range targets {
 		if x.group == g {
 			isInShare := inShare(t, x, x.depth())
-			playTargets(t, onOneMachine, func(c cell) bool { return isInShare(c) && (*playsAll || !isInGate(c)) }, x.name)
+			playTargets(t, onOneMachine, func(c cell) bool {
+				return isInShare(c) && slices.Contains(chosen, c.mode) && (*playsAll || !isInGate(c))
+			}, x.name)
 		}
 	}
 }

@@ -97,6 +97,7 @@ const (
 	transactionalTables
 	icebergAndHBase
 	paimonTables
+	paimonVariants
 	clickHouseTables
 	documentStores
 	topics
@@ -144,10 +145,10 @@ var targets = []*target{
 		open: inHive("--writer=create=managed", "--writer=properties.transactional=true"), lacksInstants: true, foldName: strings.ToLower},
 	{name: "iceberg", plugin: "iceberg", kind: "Iceberg", group: icebergAndHBase, days: inRows, modes: withoutUpsert, open: inIceberg},
 	{name: "paimon", plugin: "paimon", kind: "Paimon", group: paimonTables, days: inRows, modes: modes, open: inPaimon()},
-	{name: "paimon-dynamic", plugin: "paimon", group: paimonTables, modes: []*mode{upsert, cdc}, isVariant: true,
+	{name: "paimon-dynamic", plugin: "paimon", group: paimonVariants, modes: []*mode{upsert, cdc}, isVariant: true,
 		open: inPaimon(`--writer=properties={"bucket": "-1", "dynamic-bucket.target-row-num": "4"}`)},
-	{name: "paimon-hdfs", plugin: "paimon", group: paimonTables, modes: []*mode{appending}, isVariant: true, open: inPaimonOnHDFS},
-	{name: "paimon-s3", plugin: "paimon", group: paimonTables, modes: []*mode{syncing}, isVariant: true, open: inPaimonOnS3},
+	{name: "paimon-hdfs", plugin: "paimon", group: paimonVariants, modes: []*mode{appending}, isVariant: true, open: inPaimonOnHDFS},
+	{name: "paimon-s3", plugin: "paimon", group: paimonVariants, modes: []*mode{syncing}, isVariant: true, open: inPaimonOnS3},
 	{name: "hbase", plugin: "hbase", kind: "HBase", group: icebergAndHBase, modes: []*mode{firstCopy, upsert, replace, syncing, cdc}, open: inHBase, hasKey: true},
 
 	{name: "clickhouse", plugin: "clickhouse", kind: "ClickHouse", group: clickHouseTables, days: inRows, modes: withoutUpsert, lacksNullLists: true, open: inClickHouse()},
