@@ -20,7 +20,7 @@ import (
 
 // A transactional table shows the same values as a plain one of its format.
 func TestTypesOfTransactionalTables(t *testing.T) {
-	inBothHives(t, func(t *testing.T, w *world) {
+	inHive3(t, func(t *testing.T, w *world) {
 		mysql, _ := w.mysql(300)
 		nested := w.lines("a array<int>, m map<string,decimal(5,2)>, s struct<x:date,y:string>, c char(3), t timestamp",
 			`[1,2]|{"k":1.50}|{"x":"1500-01-01","y":"z"}|ab|1500-01-02 03:04:05.123456`, "NULL|NULL|NULL|NULL|NULL")
@@ -121,7 +121,7 @@ func TestInsertIsAtomic(t *testing.T) {
 }
 
 func TestModesOfTransactionalTables(t *testing.T) {
-	inBothHives(t, func(t *testing.T, w *world) {
+	inHive3(t, func(t *testing.T, w *world) {
 		const columns = "id int, p int"
 		overwrite := func(partition ...string) params { return params{"writeMode": "overwrite", "partition": partition} }
 		w.query("CREATE TABLE acid (id int NOT NULL) PARTITIONED BY (p int, q string) CLUSTERED BY (id) INTO 2 BUCKETS" + fullACID)

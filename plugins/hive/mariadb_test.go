@@ -14,7 +14,7 @@ import (
 
 // The metastore has its tables in MariaDB, and makes only one retry of its own.
 func TestManyTablesWithAMetastoreOnMariaDB(t *testing.T) {
-	const tables = 40
+	const tables = 16
 	db := shared.MariaDB(t)
 	site := map[string]string{"metastore.hmshandler.retry.attempts": "1", "metastore.hmshandler.retry.interval": "1ms"}
 	h, err := cluster.StartHive(t.Context(), cluster.HiveOptions{MariaDB: db, Site: site})

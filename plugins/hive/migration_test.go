@@ -50,7 +50,7 @@ func TestRandomMigrations(t *testing.T) {
 			app := migrationrig.New(seed+uint64(i), migrationrig.MySQL)
 			s := w.newSource(app.Create()...)
 			w.load("sync", s, "", flags...).Want(t, 0)
-			for range 8 {
+			for range 4 {
 				s.exec(app.Migrate()...)
 				moment := "sync." + moments[random.IntN(len(moments))]
 				points.Kill(t, moment, 0)

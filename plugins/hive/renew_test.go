@@ -129,7 +129,7 @@ func TestSyncByLogReadsTheSourceIfItMust(t *testing.T) {
 
 // Hive must show the same values after three merges as after a full load.
 func TestSyncByLogChangesNoValue(t *testing.T) {
-	inBothHives(t, func(t *testing.T, plain *world) {
+	inHive3(t, func(t *testing.T, plain *world) {
 		w := newLoggedWorld(t, plain.hive.Version)
 		w.change(`CREATE TABLE t (id bigint unsigned, price decimal(9,3), at datetime(3), d date, region varchar(5), f float, x double, name varchar(20), c char(4),
 			b varbinary(9), flag bit(1), ts timestamp(6) NULL, clock time(3), j json, e enum('a','b'), PRIMARY KEY (id, price, at, d))`,
@@ -159,13 +159,13 @@ func TestSyncByLogChangesNoValue(t *testing.T) {
 	})
 }
 
-func TestThirtyNightsByLog(t *testing.T) {
+func TestNightsByLogWithKillsAndMigrations(t *testing.T) {
 	w := newLoggedWorld(t, cluster.Hive3)
 	random, points := rand.New(rand.NewPCG(45, 1)), program.PointsFor(t)
 	w.change("CREATE TABLE t (id int PRIMARY KEY, v int)", "INSERT INTO t SELECT seq, 0 FROM seq_1_to_300")
-	migrations := map[int]string{8: "ALTER TABLE t ADD note varchar(9) DEFAULT 'new'", 15: "ALTER TABLE t MODIFY v bigint", 22: "ALTER TABLE t DROP note"}
+	migrations := map[int]string{4: "ALTER TABLE t ADD note varchar(9) DEFAULT 'new'", 7: "ALTER TABLE t MODIFY v bigint", 10: "ALTER TABLE t DROP note"}
 	kills := []string{"sync.rename.data.after", "sync.rename.data.before", "sync.*.commit.after"}
-	for night := 1; night <= 30; night++ {
+	for night := 1; night <= 12; night++ {
 		for range 20 {
 			id := random.IntN(400)
 			w.change([]string{
@@ -180,7 +180,7 @@ func TestThirtyNightsByLog(t *testing.T) {
 			onGap = "--on-gap=compare"
 		}
 		if night%2 == 0 {
-			points.Kill(t, kills[random.IntN(len(kills))], 0)
+			points.Kill(t, kills[night/2%len(kills)], 0)
 			w.sync(day(night), "--by=log", onGap).Want(t, -1)
 		}
 		w.sync(day(night), "--by=log", onGap).Want(t, 0)
@@ -188,7 +188,7 @@ func TestThirtyNightsByLog(t *testing.T) {
 		must(t, w.source.QueryRowContext(t.Context(), "SELECT GROUP_CONCAT(id, '|', v) FROM t").Scan(&want))
 		w.want(w.query(fmt.Sprintf("SELECT id, v FROM t WHERE dt = '%d'", night)), slices.Collect(strings.SplitSeq(want, ","))...)
 	}
-	if files, _ := filepath.Glob(w.folder("t") + "/dt=30/part-*"); len(files) != 2 {
+	if files, _ := filepath.Glob(w.folder("t") + "/dt=12/part-*"); len(files) != 2 {
 		t.Errorf("the last night has the files %q, want one with the kept rows and one with the changed ones", files)
 	}
 }

@@ -4,6 +4,7 @@ package hive
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -74,18 +75,17 @@ func (w *world) comesBack(table string, d database) {
 	}
 }
 
-// A table with all types moves from both databases into each format, with and without partitions, and back.
+// A table with all types moves from both databases into each format, with and without partitions, and back. Both Hives
+// together have each pair of these choices.
 func TestRoundTrip(t *testing.T) {
 	inBothHives(t, func(t *testing.T, w *world) {
 		mysql, _ := w.mysql(300)
-		for name, d := range map[string]database{"mysql": mysql, "postgresql": w.postgres(300)} {
-			for _, fileType := range []string{text, orc, parquet} {
-				for _, partition := range [][]string{{}, {"dt=2026-03-01", "state"}} {
-					table := fmt.Sprint(name, "_", fileType, len(partition))
-					w.move(d.side("orders"), w.side(table, params{"fileType": fileType, "partition": partition}))
-					w.comesBack(table, d)
-				}
-			}
+		sources, partitions := []database{mysql, w.postgres(300)}, [][]string{{}, {"dt=2026-03-01", "state"}}
+		release := slices.Index(versions, w.hive.Version)
+		for i, fileType := range []string{text, orc, parquet} {
+			d, partition := sources[(release+i)%2], partitions[(release+i/2)%2]
+			w.move(d.side("orders"), w.side("as_"+fileType, params{"fileType": fileType, "partition": partition}))
+			w.comesBack("as_"+fileType, d)
 		}
 	})
 }

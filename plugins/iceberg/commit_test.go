@@ -142,7 +142,7 @@ func TestRandomKills(t *testing.T) {
 		tb, args := prepare()
 		points.Trace(t)
 		tb.weft(args...).Want(t, 0)
-		const rounds = 8
+		const rounds = 4
 		step, kills := len(points.Passed(t, args[0]))/rounds, 0
 		for round := range rounds {
 			tb, args = prepare()

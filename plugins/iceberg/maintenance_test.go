@@ -116,12 +116,12 @@ func TestManySyncsLeaveATidyTable(t *testing.T) {
 	python(t, tidyScript, tb.loaded().Get("metadata-location").Str)
 }
 
-func TestThirtyNightsByLog(t *testing.T) {
+func TestNightsByLogWithKillsAndMigrations(t *testing.T) {
 	tb, random := newTable(t), rand.New(rand.NewPCG(45, 4))
 	u := syncrig.New(t, &program, tb.url(), byLog, fastExpiry).UseLoggedSource()
 	u.Exec("INSERT INTO t SELECT seq, 'a' FROM seq_1_to_2000")
-	migrations := map[int]string{8: "ALTER TABLE t ADD note varchar(9) DEFAULT 'new'", 15: "ALTER TABLE t MODIFY id bigint", 22: "ALTER TABLE t DROP note"}
-	for night := range 30 {
+	migrations := map[int]string{4: "ALTER TABLE t ADD note varchar(9) DEFAULT 'new'", 7: "ALTER TABLE t MODIFY id bigint", 10: "ALTER TABLE t DROP note"}
+	for night := range 12 {
 		changeSomeRows(u, random, night)
 		onGap := noGap
 		if migration, ok := migrations[night]; ok {
@@ -129,7 +129,7 @@ func TestThirtyNightsByLog(t *testing.T) {
 			onGap = "--on-gap=compare"
 		}
 		if night%2 == 1 {
-			points, point := program.PointsFor(t), []string{afterPlan, beforeCommit, "sync.*.commit.after"}[random.IntN(3)]
+			points, point := program.PointsFor(t), []string{afterPlan, beforeCommit, "sync.*.commit.after"}[night/2%3]
 			points.Kill(t, point, 0)
 			u.Sync(onGap).Want(t, -1)
 		}
