@@ -23,7 +23,7 @@ const (
 	eachCell
 )
 
-// depth follows from the place of the target in the list.
+// depth is greatest for the first target of the list, and then for the first of each kind.
 func (x *target) depth() depth {
 	first := func(isLike func(*target) bool) bool { return targets[slices.IndexFunc(targets, isLike)] == x }
 	switch {
@@ -31,7 +31,9 @@ func (x *target) depth() depth {
 		return eachCell
 	case x.kind != "" && first(func(other *target) bool { return other.kind == x.kind }):
 		return eachDelivery
-	case x.plugin != "txtfile" && x.kind != "", x.plugin == "paimon":
+	case x.kind != "" && x.plugin != "txtfile": // another server of the kind, or a partition of Hive
+		return eachHistory
+	case x.group == paimonVariants: // each commits in its own way
 		return eachHistory
 	}
 	return likeAnother

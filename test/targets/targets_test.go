@@ -115,7 +115,7 @@ const inRows, inNames = plugins.PartInRows, plugins.PartInNames
 // typedFolder is the kind of the folders that can follow a log.
 const typedFolder = "folder of Parquet, ORC or Avro"
 
-// targets begins with the cheapest one, and each kind with the target that stands for it. The method depth says why.
+// targets begins with the cheapest one, and each kind with the target that stands for it. These play the most cells.
 var targets = []*target{
 	{name: "sqlite", plugin: "sqlite", kind: "SQL database", group: databases, days: inRows, modes: modes, open: inSQLite, isLocal: true},
 	{name: "mariadb", plugin: "mysql", kind: "SQL database", group: databases, days: inRows, modes: modes, open: inMariaDB,
