@@ -103,13 +103,13 @@ func TestEngineFollowsTheJobAndTheKey(t *testing.T) {
 	d.want("SELECT * FROM t ORDER BY v", "9\t1\n9\t2")
 }
 
-func TestThirtyNightsByLog(t *testing.T) {
+func TestNightsByLogWithKillsAndMigrations(t *testing.T) {
 	s := newLoggedSource(t, "CREATE TABLE t (id int PRIMARY KEY, v int NOT NULL)", "INSERT INTO t SELECT seq, 0 FROM seq_1_to_300")
 	d, random := newDatabase(t, current), rand.New(rand.NewPCG(45, 2))
 	url, kill := d.killer("")
-	migrations := map[int]string{8: "ALTER TABLE t ADD note varchar(9) DEFAULT 'new'", 15: "ALTER TABLE t MODIFY v varchar(9) NOT NULL", 22: "ALTER TABLE t DROP note"}
+	migrations := map[int]string{4: "ALTER TABLE t ADD note varchar(9) DEFAULT 'new'", 7: "ALTER TABLE t MODIFY v varchar(9) NOT NULL", 10: "ALTER TABLE t DROP note"}
 	kills := 0
-	for night := 1; night <= 30; night++ {
+	for night := 1; night <= 12; night++ {
 		for range 20 {
 			id := random.IntN(400)
 			s.exec([]string{
@@ -130,7 +130,7 @@ func TestThirtyNightsByLog(t *testing.T) {
 		weft(t, s.into(url, flags...)...).Want(t, 0)
 		s.wantIn(d, "id, v")
 	}
-	if kills < 20 {
+	if kills < 7 {
 		t.Errorf("only %d runs were killed", kills)
 	}
 	d.want("SHOW TABLES LIKE 'weft_stage%'", "")

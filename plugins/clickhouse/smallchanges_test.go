@@ -71,13 +71,15 @@ func TestSmallChangesSurviveAKillAtEachRequest(t *testing.T) {
 	d := newDatabase(t, current)
 	var left atomic.Int32
 	victim := make(chan *rig.Running, 1)
-	target := d.proxied("", func(string, http.Header) {
-		if left.Add(-1) == 0 {
+	var countsQueries atomic.Bool
+	target := d.proxied("", func(statement string, _ http.Header) {
+		if (countsQueries.Load() || !strings.HasPrefix(statement, "SELECT")) && left.Add(-1) == 0 {
 			(<-victim).Signal(t, os.Kill)
 		}
 	})
 	weft(t, s.into(target, byLog, byMonth)...).Want(t, 0)
 	for _, resumes := range []bool{true, false} {
+		countsQueries.Store(resumes) // a query changes nothing that a run with a new state folder could see
 		for request, isKilled := int32(1), true; isKilled; request++ {
 			s.exec("DELETE FROM t ORDER BY id LIMIT 1", "UPDATE t SET month = (month + 1) % 3 ORDER BY id LIMIT 3", "INSERT INTO t SELECT max(id) + 1, 0 FROM t")
 			args := s.into(target, byLog, noGap, byMonth, "--run-id=run")

@@ -71,30 +71,41 @@ func wantRows(t *testing.T, ran rig.Ran, written, dirty int) {
 	}
 }
 
+// extreme returns the first or the second value of the case as an expression of its type.
+func (c typeCase) extreme(i int) string {
+	value := "'" + strings.Split(c.values, "|")[i] + "'"
+	if c.stored != "" {
+		value = strings.Split(c.stored, "|")[i]
+	}
+	return fmt.Sprintf("CAST(%s AS %s)", value, c.name)
+}
+
 func TestTypesKeepTheirExtremesAndRefuseMore(t *testing.T) {
 	t.Parallel()
-	for _, c := range typeCases() {
+	d := newDatabase(t, current)
+	columns, extremes := "id Int64", []string{"SELECT 0", "SELECT 1"}
+	for k, c := range typeCases() {
+		columns += fmt.Sprintf(", v%d %s", k, c.name)
+		for i := range extremes {
+			extremes[i] += ", " + c.extreme(i)
+		}
+	}
+	d.run("CREATE TABLE want ("+columns+") ENGINE = Memory", "INSERT INTO want "+extremes[0], "INSERT INTO want "+extremes[1])
+	d.copy("want", "created", verified).Want(t, 0)
+	d.wantSame("want", "created")
+	d.want("DESCRIBE created", d.run("DESCRIBE want"))
+
+	for k, c := range typeCases() {
 		t.Run(c.name, func(t *testing.T) {
-			d := newDatabase(t, current, "CREATE TABLE want (id Int64, v "+c.name+") ENGINE = Memory",
-				"CREATE TABLE written AS want ENGINE = MergeTree ORDER BY id")
+			own := newDatabase(t, current, "CREATE TABLE written (id Int64, v "+c.name+") ENGINE = MergeTree ORDER BY id")
 			texts := strings.Split(strings.TrimSuffix(c.values+"|"+c.misfits, "|"), "|")
 			var rows []string
 			for i, text := range texts {
-				value := "'" + text + "'"
-				rows = append(rows, fmt.Sprintf("(%d, %s)", i, strings.ReplaceAll(value, `\`, `\\`)))
-				if i < 2 {
-					if c.stored != "" {
-						value = strings.Split(c.stored, "|")[i]
-					}
-					d.run(fmt.Sprintf("INSERT INTO want SELECT %d, CAST(%s AS %s)", i, value, c.name))
-				}
+				rows = append(rows, fmt.Sprintf("(%d, '%s')", i, strings.ReplaceAll(text, `\`, `\\`)))
 			}
-			d.run("CREATE TABLE texts ENGINE = Memory AS SELECT * FROM values('id Int64, v String', " + strings.Join(rows, ", ") + ")")
-			wantRows(t, d.copy("texts", "written", verified, tolerant, "-ojson"), 2, len(texts)-2)
-			d.wantSame("want", "written")
-			d.copy("want", "created", verified).Want(t, 0)
-			d.wantSame("want", "created")
-			d.want("DESCRIBE created", d.run("DESCRIBE want"))
+			own.run("CREATE TABLE texts ENGINE = Memory AS SELECT * FROM values('id Int64, v String', " + strings.Join(rows, ", ") + ")")
+			wantRows(t, own.copy("texts", "written", verified, tolerant, "-ojson"), 2, len(texts)-2)
+			own.wantSame(fmt.Sprintf("(SELECT id, v%d FROM %s.want)", k, d.name), "written")
 		})
 	}
 }
