@@ -158,7 +158,7 @@ func checkAuditBesideWriters(t *testing.T, source, target *dbrig.Database) {
 	p := &auditProof{source: source, target: target, random: rand.New(rand.NewPCG(56, 1)), damaged: map[string]bool{}}
 	p.start()
 	p.follower.awaitStream()
-	stopWriter := dbrig.KeepBusy(t, paced(p.write(rand.New(rand.NewPCG(56, 2)))))
+	stopWriter := dbrig.KeepBusy(t, p.write(rand.New(rand.NewPCG(56, 2))))
 
 	for range 2 {
 		p.follower.awaitProof()

@@ -127,10 +127,10 @@ func TestCutoverRefusesASourceThatIsWritten(t *testing.T) {
 			t.Errorf("the follower has the job of the cut-over, and fresh proofs:\n%s", out)
 		}
 		db := m.source.Connections()
-		stop := dbrig.KeepBusy(t, paced(func() error {
+		stop := dbrig.KeepBusy(t, func() error {
 			_, err := db.Exec("UPDATE orders SET n = n + 1")
 			return err
-		}))
+		})
 		m.cutOver(4, "the source is still written: table orders changed", "--idle=500ms")
 		m.cutOver(0, "READY", "--prepare", "--compare-all")
 		stop()

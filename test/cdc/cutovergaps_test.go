@@ -98,10 +98,10 @@ func TestCutoverRefusesAClientThatOnlyTakesNumbers(t *testing.T) {
 		m.source.Exec("CREATE SEQUENCE free CACHE 1", "CREATE SEQUENCE resting")
 		m.sync(0, "SUCCEEDED")
 		db := m.source.Connections()
-		stop := dbrig.KeepBusy(t, paced(func() error {
+		stop := dbrig.KeepBusy(t, func() error {
 			_, err := db.Exec(nextValue(m.source, "free"))
 			return err
-		}))
+		})
 		m.cutOver(0, "READY", "--prepare")
 		m.cutOver(4, "still takes numbers from these sequences of the source: free\n", "--idle=500ms")
 		stop()

@@ -90,7 +90,7 @@ func TestRunsByLogAppendEachRowOnceUnderLoad(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			source, target := newSource(t), dbrig.NewSQLite(t)
 			db := source.Exec("CREATE TABLE t (a int, b int)", "INSERT INTO t VALUES "+dbrig.Numbers(5000)).Connections()
-			stopWriter := dbrig.KeepBusy(t, func() error {
+			stopWriter := dbrig.KeepBusyWithoutPause(t, func() error {
 				_, err := db.Exec("INSERT INTO t VALUES (1, 0)")
 				return err
 			})

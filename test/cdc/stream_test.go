@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -113,7 +112,7 @@ func TestTableWithoutAKeyJoinsTheStreamUnderLoad(t *testing.T) {
 func checkBusyKeylessTable(t *testing.T, source *dbrig.Database, busyTable string) {
 	target := dbrig.NewPostgres(t)
 	db := source.Exec("CREATE TABLE t (a int, b int)", "INSERT INTO t VALUES "+dbrig.Numbers(5000), "CREATE TABLE other (a int, b int)").Connections()
-	stopWriter := dbrig.KeepBusy(t, func() error {
+	stopWriter := dbrig.KeepBusyWithoutPause(t, func() error {
 		_, err := db.Exec("INSERT INTO " + busyTable + " VALUES (0, 0)")
 		return err
 	})
@@ -468,14 +467,5 @@ func TestFencedFollowerCommitsNothing(t *testing.T) {
 				source.Equals(target, "SELECT a, b FROM t ORDER BY a, b")
 			}
 		})
-	}
-}
-
-// paced lets a step run 200 times a second at most, so that the servers and weft get processor time too.
-func paced(step func() error) func() error {
-	ticks := time.Tick(5 * time.Millisecond)
-	return func() error {
-		<-ticks
-		return step()
 	}
 }

@@ -52,10 +52,10 @@ func checkMoneyIsNeverLost(t *testing.T, r replication, target *dbrig.Database) 
 	flags := []string{"--with=all", "--reader=tls.mode=off", "--name=bank"}
 	source.SyncSays(target, 0, "SUCCEEDED", append(flags, "--by=log")...)
 	reader := target.Connections()
-	stopReader := dbrig.KeepBusy(t, paced(func() error { return requireNoTotal(reader, linkedTotal) }))
+	stopReader := dbrig.KeepBusy(t, func() error { return requireNoTotal(reader, linkedTotal) })
 
 	random, id := rand.New(rand.NewPCG(1, 2)), 0
-	stopWriter := dbrig.KeepBusy(t, paced(transfer(r.primary.Connections(), random, &id)))
+	stopWriter := dbrig.KeepBusy(t, transfer(r.primary.Connections(), random, &id))
 	f := follow(source, target, flags...)
 	for step, table := range []string{"accounts", "holds", "cards"} {
 		f.awaitStream()
@@ -76,7 +76,7 @@ func checkMoneyIsNeverLost(t *testing.T, r replication, target *dbrig.Database) 
 	r.promote()
 	address.Lead(r.replica.Address)
 	address.Cut()
-	stopWriter = dbrig.KeepBusy(t, paced(transfer(r.replica.Connections(), random, &id)))
+	stopWriter = dbrig.KeepBusy(t, transfer(r.replica.Connections(), random, &id))
 	moves := r.replica.Rows("SELECT count(*) + 3 FROM journal")[0]
 	target.AwaitTrue("(SELECT count(*) FROM journal) > " + moves)
 	f.awaitStream()

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -124,9 +125,12 @@ func TestKilledSyncByLogNeedsNoComparison(t *testing.T) {
 // sumOfRows is what each transaction of TestRandomSyncsByLog notes about the table.
 const sumOfRows = "(SELECT sum((id * 31 + n) % 1009) FROM t)"
 
-// writeWithoutPause commits and rolls back transactions until ctx ends.
-func writeWithoutPause(d *dbrig.Database, ctx context.Context, random *rand.Rand, ids *atomic.Int64) error {
-	for ctx.Err() == nil {
+// writeInterval paces keepWriting, each of whose transactions reads the whole table.
+const writeInterval = 25 * time.Millisecond
+
+// keepWriting commits and rolls back transactions until ctx ends.
+func keepWriting(d *dbrig.Database, ctx context.Context, random *rand.Rand, ids *atomic.Int64) error {
+	for ticks := time.Tick(writeInterval); ctx.Err() == nil; <-ticks {
 		statements := []string{"BEGIN", "UPDATE note SET commits = commits + 1"}
 		for range 1 + random.IntN(3) {
 			fresh := ids.Add(1)
@@ -162,7 +166,7 @@ func checkRandomLogSyncs(t *testing.T, source, target *dbrig.Database) {
 	var ids atomic.Int64
 	ids.Store(10_000)
 	for i := range uint64(2) {
-		writers.Go(func() error { return writeWithoutPause(source, ctx, rand.New(rand.NewPCG(seed, i)), &ids) })
+		writers.Go(func() error { return keepWriting(source, ctx, rand.New(rand.NewPCG(seed, i)), &ids) })
 	}
 	flags := source.WithSlot([]string{"--by", "log", "--with", "indexes"})
 	strict := append([]string{"--on-gap", "fail"}, flags...)

@@ -25,7 +25,7 @@ func TestSyncByLogOnYARNOutlivesItsProcessesAndItsSource(t *testing.T) {
 	startWriters := func() *errgroup.Group {
 		writers := new(errgroup.Group)
 		for i := range uint64(2) {
-			writers.Go(func() error { return writeWithoutPause(source, ctx, rand.New(rand.NewPCG(1, i)), &ids) })
+			writers.Go(func() error { return keepWriting(source, ctx, rand.New(rand.NewPCG(1, i)), &ids) })
 		}
 		t.Cleanup(func() { _ = writers.Wait() })
 		return writers

@@ -193,12 +193,14 @@ func await(t *testing.T, what string, cond func(context.Context) error) error {
 	return cluster.Await(t.Context(), 2*rig.Timeout, what, paced(cond))
 }
 
-// paced makes a condition wait after each failure, because asking costs a process or a server some time.
+// paced makes a condition wait after each failure, because asking costs a process or a server some time. Many tests wait at
+// once, so the pause grows with that time.
 func paced(cond func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
+		asked := time.Now()
 		err := cond(ctx)
 		if err != nil {
-			<-time.After(500 * time.Millisecond)
+			<-time.After(min(500*time.Millisecond+4*time.Since(asked), 2*time.Second))
 		}
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // awaitStatus defines a function of the shell that ends when the status of a run matches a pattern.
-const awaitStatus = `await_status() { timeout 120 sh -c 'until weft status "$0" 2>&1 | grep -q "$1"; do :; done' "$@"; }`
+const awaitStatus = `await_status() { timeout 120 sh -c 'until weft status "$0" 2>&1 | grep -q "$1"; do sleep 0.2; done' "$@"; }`
 
 // scriptOf returns the path of the script with the commands that the test runs around those of a page.
 func scriptOf(page string) string {

@@ -11,13 +11,19 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-// Eventually asks until the answer is yes.
+// longestPause bounds the time between two questions of Eventually.
+const longestPause = 500 * time.Millisecond
+
+// Eventually asks until the answer is yes. After each no it rests four times as long as the question has taken. A question
+// may start a process or a session, and would otherwise take a whole processor from the run that it waits for.
 func Eventually(t *testing.T, what string, holds func() bool) {
 	t.Helper()
 	err := cluster.Await(t.Context(), time.Minute, what, func(context.Context) error {
+		asked := time.Now()
 		if holds() {
 			return nil
 		}
+		<-time.After(min(4*time.Since(asked), longestPause))
 		return errors.New("not yet")
 	})
 	if err != nil {

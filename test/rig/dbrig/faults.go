@@ -6,14 +6,25 @@ import (
 	"regexp"
 	"sync"
 	"testing"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
 
-// KeepBusy repeats a step without a pause, until stop is called.
+// KeepBusy repeats a step until stop is called. It does so 200 times a second at most, so that the servers and weft get
+// processor time too.
 func KeepBusy(t *testing.T, step func() error) (stop func()) {
+	ticks := time.Tick(5 * time.Millisecond)
+	return KeepBusyWithoutPause(t, func() error {
+		<-ticks
+		return step()
+	})
+}
+
+// KeepBusyWithoutPause is KeepBusy for a test in which a table must not rest even for a moment.
+func KeepBusyWithoutPause(t *testing.T, step func() error) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var g errgroup.Group
 	g.Go(func() (err error) {
