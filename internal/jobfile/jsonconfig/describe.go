@@ -91,6 +91,9 @@ type describer struct {
 
 func (d describer) tag(f Field, name string) string {
 	for _, suffix := range d.suffixes {
+		if !strings.Contains(string(f.tag), name+suffix+":") { // most tags are absent, and Lookup is slow in long texts
+			continue
+		}
 		if text, ok := f.tag.Lookup(name + suffix); ok {
 			return text
 		}
