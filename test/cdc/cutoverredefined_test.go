@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
@@ -40,9 +41,26 @@ func execOn(d *dbrig.Database, table, statements string) {
 	d.Exec(strings.Split(strings.ReplaceAll(statements, "@", table), "; ")...)
 }
 
-func createRedefinedTables(source *dbrig.Database) {
+// redefinitionsFor returns the redefinitions that a way of meeting them gets. The last sync of a cut-over is an ordinary one,
+// so one redefinition of each kind of object is enough there.
+func redefinitionsFor(meeter string) []alteration {
+	if !strings.HasPrefix(meeter, "cut-over") {
+		return redefinitions
+	}
+	var usual, further []alteration
+	for _, a := range redefinitions {
+		if slices.Contains([]string{"index_added", "check_dropped", "default_changed", "link_changed", "unique_dropped", "null_allowed"}, a.name) {
+			usual = append(usual, a)
+		} else {
+			further = append(further, a)
+		}
+	}
+	return rig.Sample(usual, further...)
+}
+
+func createRedefinedTables(source *dbrig.Database, changes []alteration) {
 	source.Exec("CREATE TABLE parent (id int PRIMARY KEY)", "INSERT INTO parent VALUES (1)")
-	for _, a := range append([]alteration{{name: "untouched"}}, redefinitions...) {
+	for _, a := range append([]alteration{{name: "untouched"}}, changes...) {
 		execOn(source, a.name, "CREATE TABLE @ (id int PRIMARY KEY, n int NOT NULL, u int, s varchar(9) DEFAULT 'a', p int, CONSTRAINT @_u UNIQUE (u), "+
 			"CONSTRAINT @_check CHECK (n > 0)); CREATE INDEX @_n ON @ (n); CREATE INDEX @_p ON @ (p); "+
 			"ALTER TABLE @ ADD CONSTRAINT @_link FOREIGN KEY (p) REFERENCES parent (id); INSERT INTO @ VALUES (1, 1, 1, 'x', 1)")
@@ -115,16 +133,12 @@ func TestIdleTablesFollowTheirDefinitionsBetweenSystems(t *testing.T) {
 	directions := map[string][2]func(*testing.T) *dbrig.Database{
 		"to postgresql": {dbrig.NewLoggedMariaDB, dbrig.NewPostgres}, "to mariadb": {dbrig.NewLoggedPostgres, dbrig.NewMariaDB},
 	}
-	var redefined []string
-	for _, a := range redefinitions {
-		redefined = append(redefined, a.name)
-	}
-	slices.Sort(redefined)
 	for direction, sides := range directions {
 		for _, meeter := range []string{"follower", "sync", "cut-over", "cut-over without digests"} {
 			t.Run(direction+" "+meeter, func(t *testing.T) {
 				m := move{dbrig.NewUser(t, nil), sides[0](t), sides[1](t)}
-				createRedefinedTables(m.source)
+				changes := redefinitionsFor(meeter)
+				createRedefinedTables(m.source, changes)
 				m.sync(0, "SUCCEEDED")
 				planned, _ := m.tablesWithRuns(m.syncArgs()...)
 				wantNo(t, "the planned tables of an unchanged source", planned)
@@ -134,9 +148,12 @@ func TestIdleTablesFollowTheirDefinitionsBetweenSystems(t *testing.T) {
 				case "cut-over without digests": // as 0.8.0 leaves a mirror
 					m.target.Exec("DROP TABLE _weft_objects")
 				}
-				for _, a := range redefinitions {
+				var redefined []string
+				for _, a := range changes {
 					execOn(m.source, a.name, a.in(m.source))
+					redefined = append(redefined, a.name)
 				}
+				slices.Sort(redefined)
 				fresh := sides[1](t)
 				m.Says(0, "SUCCEEDED", "sync", m.source.URL(), fresh.URL(), "--with=schema")
 				want := dbrig.Must(tablePartsOf(fresh))(t)

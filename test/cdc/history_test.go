@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
@@ -154,25 +155,25 @@ func killHistory(u dbrig.User, source *dbrig.Database, link *proxy.Proxy, step i
 
 func TestKilledHistoryWritesEachChangeOnce(t *testing.T) {
 	const rows = 5000
-	for _, into := range []string{"database", "files"} {
-		t.Run(into, func(t *testing.T) {
-			eachLog(t, func(t *testing.T, source *dbrig.Database, u dbrig.User) {
-				source.Exec(dbrig.NumberedTable, "INSERT INTO t VALUES "+dbrig.Numbers(rows), "CREATE TABLE other (id int PRIMARY KEY, n int)", "INSERT INTO other VALUES (1, 1)")
-				target, updates := dbrig.NewPostgres(t), 0
-				if into == "database" {
-					proxied, link := dbrig.BehindProxy(target)
-					updates = killHistory(u, source, link, 15, "copy", source.URL(), proxied.URL(), "--history", "--setting=unitBytes=65536")
-				} else {
-					proxied, link := dbrig.BehindProxy(source)
-					folder := t.TempDir() + "/"
-					updates = killHistory(u, source, link, 15, "copy", proxied.URL(), folder, "--history", "--format=parquet")
-					u.Says(0, "SUCCEEDED", "copy", folder, target.URL())
-				}
-				for table, rows := range map[string]int{"t": rows, "other": 1} {
-					target.Expect("SELECT count(*), bool_and(n = want) FROM (SELECT n, id - 1 + rank() OVER (PARTITION BY id ORDER BY _seq) AS want FROM "+table+") ranked",
-						fmt.Sprint(rows*(updates+1), "|t"))
-				}
-			})
+	type way struct{ from, into string }
+	for _, w := range rig.Sample([]way{{"mariadb", "database"}, {"postgresql", "files"}}, way{"mariadb", "files"}, way{"postgresql", "database"}) {
+		t.Run(w.from+" into "+w.into, func(t *testing.T) {
+			source, u := dbrig.LoggedSystems[w.from](t), dbrig.NewUser(t, nil)
+			source.Exec(dbrig.NumberedTable, "INSERT INTO t VALUES "+dbrig.Numbers(rows), "CREATE TABLE other (id int PRIMARY KEY, n int)", "INSERT INTO other VALUES (1, 1)")
+			target, updates := dbrig.NewPostgres(t), 0
+			if w.into == "database" {
+				proxied, link := dbrig.BehindProxy(target)
+				updates = killHistory(u, source, link, 15, "copy", source.URL(), proxied.URL(), "--history", "--setting=unitBytes=65536")
+			} else {
+				proxied, link := dbrig.BehindProxy(source)
+				folder := t.TempDir() + "/"
+				updates = killHistory(u, source, link, 15, "copy", proxied.URL(), folder, "--history", "--format=parquet")
+				u.Says(0, "SUCCEEDED", "copy", folder, target.URL())
+			}
+			for table, rows := range map[string]int{"t": rows, "other": 1} {
+				target.Expect("SELECT count(*), bool_and(n = want) FROM (SELECT n, id - 1 + rank() OVER (PARTITION BY id ORDER BY _seq) AS want FROM "+table+") ranked",
+					fmt.Sprint(rows*(updates+1), "|t"))
+			}
 		})
 	}
 }

@@ -42,7 +42,7 @@ timestamptz | '2026-03-01 00:00+08' | '2026-03-01 01:02:03.5' | '2026-03-02' | '
 
 // The target must find the changed keys, and with a condition the source must do so too.
 func TestSyncByLogFindsKeysOfEachType(t *testing.T) {
-	eachLoggedPair(t, func(t *testing.T, source, target *dbrig.Database) {
+	inLoggedPairs(t, dbrig.AllPairs(dbrig.LoggedSystems), func(t *testing.T, source, target *dbrig.Database) {
 		lines := strings.Split(logKeys[source.Plugin], "\n")
 		inEachTable := func(statement string) {
 			for i, line := range lines {

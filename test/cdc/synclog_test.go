@@ -18,15 +18,20 @@ import (
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
+// eachLoggedPair runs a test once for each kind of source and of target.
 func eachLoggedPair(t *testing.T, test func(t *testing.T, source, target *dbrig.Database)) {
-	for from, newSource := range dbrig.LoggedSystems {
-		for to, newTarget := range dbrig.Systems {
-			t.Run(from+" to "+to, func(t *testing.T) { test(t, newSource(t), newTarget(t)) })
-		}
+	inLoggedPairs(t, dbrig.SomePairs(dbrig.LoggedSystems), test)
+}
+
+func inLoggedPairs(t *testing.T, pairs []dbrig.Pair, test func(t *testing.T, source, target *dbrig.Database)) {
+	for _, p := range pairs {
+		t.Run(p.String(), func(t *testing.T) { test(t, dbrig.LoggedSystems[p.From](t), dbrig.Systems[p.To](t)) })
 	}
 }
 
-func TestSyncByLogAppliesTheLastChangeOfEachKey(t *testing.T) { eachLoggedPair(t, checkLogSync) }
+func TestSyncByLogAppliesTheLastChangeOfEachKey(t *testing.T) {
+	inLoggedPairs(t, dbrig.AllPairs(dbrig.LoggedSystems), checkLogSync)
+}
 
 func checkLogSync(t *testing.T, source, target *dbrig.Database) {
 	source.Exec("CREATE TABLE t (id int PRIMARY KEY, n int UNIQUE)", "INSERT INTO t VALUES "+dbrig.Numbers(6), "CREATE TABLE idle (id int PRIMARY KEY)",

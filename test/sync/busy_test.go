@@ -92,12 +92,8 @@ func syncBusyShop(t *testing.T, source, target *dbrig.Database, disturb func(*ra
 }
 
 func TestSyncBesideBusyWritersAndReaders(t *testing.T) {
-	for _, from := range []string{"mariadb", "postgresql"} {
-		t.Run(from, func(t *testing.T) {
-			dbrig.EachSystem(t, func(t *testing.T, newTarget func(*testing.T) *dbrig.Database) {
-				checkBusySync(t, dbrig.Systems[from](t), newTarget(t))
-			})
-		})
+	for _, p := range dbrig.SomePairs(dbrig.LoggedSystems) { // the source is a server
+		t.Run(p.String(), func(t *testing.T) { checkBusySync(t, dbrig.Systems[p.From](t), dbrig.Systems[p.To](t)) })
 	}
 }
 

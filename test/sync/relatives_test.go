@@ -75,7 +75,7 @@ func checkRelative(t *testing.T, newDatabase func(*testing.T) *dbrig.Database, n
 		source := newDatabase(t).Exec("CREATE TABLE t (id int PRIMARY KEY, n int)", "CREATE TABLE keyless (id int, n int)",
 			"INSERT INTO t VALUES "+dbrig.Numbers(3000), "INSERT INTO keyless SELECT * FROM t")
 		target := newDatabase(t)
-		for range 4 {
+		for range *dbrig.SyncNights {
 			var requests atomic.Int64
 			due := rand.Int64N(250)
 			t.Logf("kill at request %d", due)

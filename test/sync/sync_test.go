@@ -102,11 +102,14 @@ var typedValues = map[string][][3]string{
 		{"float", "0.1", "2"}, {"blob", "x'00'", "x''"}, {"", "1", "'one'"}},
 }
 
-func eachPair(t *testing.T, test func(t *testing.T, from string, source *dbrig.Database, newTarget func(*testing.T) *dbrig.Database)) {
-	for from, newSource := range dbrig.Systems {
-		for to, newTarget := range dbrig.Systems {
-			t.Run(from+" to "+to, func(t *testing.T) { test(t, from, newSource(t), newTarget) })
-		}
+// pairTest gets a new source, the name of its system, and a function that makes targets.
+type pairTest func(t *testing.T, from string, source *dbrig.Database, newTarget func(*testing.T) *dbrig.Database)
+
+func eachPair(t *testing.T, test pairTest) { inPairs(t, dbrig.AllPairs(dbrig.Systems), test) }
+
+func inPairs(t *testing.T, pairs []dbrig.Pair, test pairTest) {
+	for _, p := range pairs {
+		t.Run(p.String(), func(t *testing.T) { test(t, p.From, dbrig.Systems[p.From](t), dbrig.Systems[p.To]) })
 	}
 }
 

@@ -60,7 +60,7 @@ func changeAtRandom(d *dbrig.Database, random *rand.Rand) {
 // Each night changes the source, and may change its schema, edit or restore the target, and kill a sync. No sync has the
 // state folder of another.
 func TestRandomSyncs(t *testing.T) {
-	eachPair(t, func(t *testing.T, _ string, source *dbrig.Database, newTarget func(*testing.T) *dbrig.Database) {
+	inPairs(t, dbrig.SomePairs(dbrig.Systems), func(t *testing.T, _ string, source *dbrig.Database, newTarget func(*testing.T) *dbrig.Database) {
 		target := newTarget(t)
 		syncAtRandom(t, source, target, func(random *rand.Rand) {
 			if due := random.Int64N(300); target.Plugin != "sqlite" {

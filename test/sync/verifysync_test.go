@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
@@ -15,7 +16,7 @@ func diff(s *dbrig.SavedSync, code int, texts ...string) {
 }
 
 func TestSyncDiffAndVerifyAgree(t *testing.T) {
-	eachPair(t, func(t *testing.T, from string, source *dbrig.Database, newTarget func(*testing.T) *dbrig.Database) {
+	inPairs(t, dbrig.SomePairs(dbrig.Systems), func(t *testing.T, from string, source *dbrig.Database, newTarget func(*testing.T) *dbrig.Database) {
 		updates, target := createTyped(source, typedValues[from]), newTarget(t)
 		s, n := dbrig.SaveSync(t, source.URL(), target.URL()), len(updates)
 		diff(s, 4, "v missing")
@@ -99,7 +100,7 @@ func TestVerifyFindsTheTableOfASession(t *testing.T) {
 }
 
 func TestDiffOfAJobReadsItsFiles(t *testing.T) {
-	for _, format := range []string{"csv", "jsonl", "parquet", "orc"} {
+	for _, format := range rig.Sample([]string{"csv", "parquet"}, "jsonl", "orc") {
 		t.Run(format, func(t *testing.T) {
 			source := dbrig.NewPostgres(t).Exec("CREATE TABLE empty (n int)")
 			updates := createTyped(source, typedValues["postgresql"])

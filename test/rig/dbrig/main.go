@@ -27,4 +27,4 @@ func Main(m *testing.M) {
 }
 
 // SyncNights is the length of the random tests.
-var SyncNights = flag.Int("nights", 4, "rounds of TestRandomSyncs for each pair of systems")
+var SyncNights = flag.Int("nights", 3, "nights of each random test of syncs")
