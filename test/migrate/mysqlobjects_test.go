@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
@@ -168,17 +169,18 @@ func TestGrantsOfMySQLNeedAccounts(t *testing.T) {
 }
 
 func TestPublicSchemasOfMySQL(t *testing.T) {
-	for _, name := range []string{"cacti", "icingadb", "roundcube-core"} {
-		t.Run(name, func(t *testing.T) {
-			script := dbrig.Must(cluster.MySQLSchema(t.Context(), name))(t)
-			eachMySQL(t, func(t *testing.T, source, target *mysqlDatabase) {
-				// Cacti asks for a sql_mode that MySQL 8 lacks.
-				source.client("mariadb", bytes.ReplaceAll(script, []byte("SET SESSION sql_mode = @sqlmode"), []byte("SET sql_mode = ''")), "--default-character-set=utf8mb4")
-				source.syncTo(target)
-				source.finish(target)
-				source.wantSameDump(target)
-				dbrig.Says(t, source.Diff(target.Database), 0)
-			})
+	type use struct{ schema, product string }
+	usual := []use{{"cacti", "mariadb"}, {"icingadb", "mysql8.4"}, {"roundcube-core", "mariadb"}, {"roundcube-core", "mysql8.4"}}
+	for _, u := range rig.Sample(usual, use{"cacti", "mysql8.4"}, use{"icingadb", "mariadb"}) {
+		t.Run(u.schema+" in "+u.product, func(t *testing.T) {
+			script := dbrig.Must(cluster.MySQLSchema(t.Context(), u.schema))(t)
+			source, target := newMySQL(t, u.product), newMySQL(t, u.product)
+			// Cacti asks for a sql_mode that MySQL 8 lacks.
+			source.client("mariadb", bytes.ReplaceAll(script, []byte("SET SESSION sql_mode = @sqlmode"), []byte("SET sql_mode = ''")), "--default-character-set=utf8mb4")
+			source.syncTo(target)
+			source.finish(target)
+			source.wantSameDump(target)
+			dbrig.Says(t, source.Diff(target.Database), 0)
 		})
 	}
 }

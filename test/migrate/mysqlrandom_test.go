@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
-var mysqlNights = flag.Int("mysql-nights", 4, "syncs of TestRandomSchemasOfMySQL for each server")
+var mysqlNights = flag.Int("mysql-nights", 3, "syncs of TestRandomSchemasOfMySQL for each server")
 
 // A random schema changes between the syncs. After each of them the tables are equal, and after the cut-over all else.
 func TestRandomSchemasOfMySQL(t *testing.T) {

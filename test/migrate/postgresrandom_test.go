@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
 // randomPostgres changes a schema by templates. The server refuses many of them, as it would for a user.
@@ -144,7 +146,7 @@ func TestRandomSchemasOfPostgreSQL(t *testing.T) {
 		if stream != 1 {
 			flags = append(flags, "--by", "log")
 		}
-		for range 5 {
+		for range *dbrig.SyncNights {
 			r.addRows()
 			r.done = append(r.done, "-- sync")
 			out := source.syncTo(target, flags...)
