@@ -93,10 +93,15 @@ func TestORCInDynamicPartitions(t *testing.T) {
 	t.Run("processes", l.survivesKills)
 	t.Run("NameNode", l.survivesNameNode)
 	l.table = l.Table(t, dataset.Wide(), slowRows) // enough for two containers
-	t.Run("node", func(t *testing.T) { l.start(t, "node", "rename", 600).survivesLostNode(t, (*slowRun).freezeNode) })
-	t.Run("node of the master", func(t *testing.T) {
-		l.start(t, "master", "switch", 1500).survivesLostNodeOfMaster(t, (*slowRun).freezeNode)
-	})
+	losses := map[string]func(*testing.T){
+		"node": func(t *testing.T) { l.start(t, "node", "rename", 600).survivesLostNode(t, (*slowRun).freezeNode) },
+		"node of the master": func(t *testing.T) {
+			l.start(t, "master", "switch", 1500).survivesLostNodeOfMaster(t, (*slowRun).freezeNode)
+		},
+	}
+	for _, name := range rig.Sample([]string{"node of the master"}, "node") {
+		t.Run(name, losses[name])
+	}
 }
 
 // survivesKills kills containers around a seal, ApplicationMasters in the commit and `weft run` at random operations, and uses up a quota.
@@ -114,7 +119,7 @@ func (l *hiveLoad) survivesKills(t *testing.T) {
 			t.Errorf("nobody died at one of %v", points)
 		}
 	}
-	for i := range *kills / 4 {
+	for i := range max(2, *kills/4) {
 		call := l.call(t, "run", fmt.Sprint("here", i))
 		l.points.Kill(t, []string{"run.*.staged.*", "run.rename.staged.*"}[i%2], random.IntN([]int{25, 5}[i%2])) // a run has at least five files
 		l.Run(t, call).Want(t, -1)

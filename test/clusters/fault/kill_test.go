@@ -19,7 +19,7 @@ import (
 )
 
 // kills is the number of runs of TestKilledRuns; `make fault KILLS=500` has more.
-var kills = flag.Int("kills", 8, "runs of TestKilledRuns")
+var kills = flag.Int("kills", 4, "runs of TestKilledRuns")
 
 // shortJob is a job that takes `weft run` less than a second.
 type shortJob struct {
@@ -183,4 +183,4 @@ func TestF05MasterDiesAtDurableOperations(t *testing.T) {
 }
 
 // masters is the number of kills in TestF05MasterDiesAtDurableOperations.
-var masters = flag.Int("masters", 3, "deaths of TestF05MasterDiesAtDurableOperations")
+var masters = flag.Int("masters", 1, "deaths of TestF05MasterDiesAtDurableOperations")

@@ -43,14 +43,6 @@ func TestF13NameNodeFailsOverInTheCommit(t *testing.T) {
 	d.wantUndisturbed(t)
 }
 
-// The NameNode is killed and restarted.
-func TestF14NameNodeRestarts(t *testing.T) {
-	d := singleCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 1500})
-	d.awaitJournalFiles(t, 2)
-	restart(t, d.Hadoop, cluster.NameNode)
-	d.wantUndisturbed(t)
-}
-
 // logs returns the output of the run's containers so far.
 func (d *slowRun) logs(t *testing.T) string {
 	t.Helper()

@@ -13,7 +13,7 @@ import (
 // A node is lost, but its containers keep running. Another node repeats their work, and their output is discarded.
 func TestF08LostNode(t *testing.T) {
 	d := singleCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 600})
-	d.survivesLostNode(t, (*slowRun).killNode)
+	d.survivesLostNode(t, (*slowRun).freezeNode)
 }
 
 func (d *slowRun) survivesLostNode(t *testing.T, lose nodeFault) {

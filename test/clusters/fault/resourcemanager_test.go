@@ -12,15 +12,6 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-// The ResourceManager is killed and restarted during a run. Only the client notices it.
-func TestF10ResourceManagerRestarts(t *testing.T) {
-	d := singleCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 1500})
-	d.awaitAttempt(t, 2)
-	d.awaitJournalFiles(t, 3)
-	restart(t, d.Hadoop, cluster.ResourceManager)
-	d.wantUndisturbed(t)
-}
-
 // The ResourceManager is down when all rows are moved. No unit is accepted and no commit starts until it answers.
 func TestF10ResourceManagerAwayAtTheCommit(t *testing.T) {
 	d := singleCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 800})

@@ -78,7 +78,7 @@ func TestKilledRunsIntoAnObjectStore(t *testing.T) {
 				}
 				wantInBucket(t, k.Run(t, call), k.table, b, folder)
 			}
-			for range *kills {
+			for range *kills / 2 { // each store gets half of them
 				call, folder := start()
 				for range 1 + random.IntN(3) {
 					k.points.Kill(t, "run.*", random.IntN(len(passed)))

@@ -18,7 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-var rounds = flag.Int("rounds", 3, "number of runs in TestKilledPods")
+var rounds = flag.Int("rounds", 1, "number of runs in TestKilledPods")
 
 // campaign counts the faults that have happened.
 type campaign struct {

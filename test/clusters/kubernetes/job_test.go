@@ -102,10 +102,9 @@ func TestMaxMasterAttemptsHoldsForPods(t *testing.T) {
 	r.table.Equal(t, r.folder(heldTarget))
 }
 
-// Other pods can reach only the umbilical, which asks for a key.
-func TestStatusPageOfAPodIsOnLoopback(t *testing.T) {
-	t.Parallel()
-	r := startHeld(t, sharedCluster(t), siteOptions{})
+// wantStatusPageOnLoopback checks that other pods can reach only the master's umbilical, which asks for a key.
+func (r *heldRun) wantStatusPageOnLoopback(t *testing.T) {
+	t.Helper()
 	const listening, loopback = "0A", "0100007F"
 	var open, own []string
 	for _, table := range []string{"tcp", "tcp6"} {
@@ -125,7 +124,6 @@ func TestStatusPageOfAPodIsOnLoopback(t *testing.T) {
 	if page, umbilical := fmt.Sprintf("%04X", 4040), fmt.Sprintf("%04X", 4041); !slices.Contains(own, page) || !slices.Equal(open, []string{umbilical}) {
 		t.Errorf("the master listens on the ports %v, and on loopback on %v", open, own)
 	}
-	r.wantSuccess(t, 1)
 }
 
 // The tag of the image moves to another program while the run works. With the policy Never the master cannot pin the digest.

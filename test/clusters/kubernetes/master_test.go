@@ -27,6 +27,7 @@ func (r *heldRun) replaceMaster(t *testing.T, generation int, fault func(cluster
 func TestMasterPodEvicted(t *testing.T) {
 	t.Parallel()
 	r := startHeld(t, sharedCluster(t), siteOptions{})
+	r.wantStatusPageOnLoopback(t)
 	r.replaceMaster(t, 1, func(pod cluster.Pod) { must(t, r.namespace.Evict(t.Context(), pod.Metadata.Name)) })
 	r.wantSuccess(t, 2)
 }

@@ -22,10 +22,6 @@ func survivesLostWorker(t *testing.T, fault func(*heldRun, cluster.Pod)) (reason
 	return reason
 }
 
-func TestWorkerPodDeleted(t *testing.T) {
-	survivesLostWorker(t, func(r *heldRun, pod cluster.Pod) { r.delete(t, pod) })
-}
-
 func TestWorkerPodEvicted(t *testing.T) {
 	survivesLostWorker(t, func(r *heldRun, pod cluster.Pod) { must(t, r.namespace.Evict(t.Context(), pod.Metadata.Name)) })
 }

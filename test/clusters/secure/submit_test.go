@@ -5,6 +5,7 @@ package secure
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -59,18 +60,21 @@ func TestSubmitWithTicket(t *testing.T) {
 	}
 }
 
-// A table goes from MySQL to HDFS with each quality of protection and each kind of credentials.
+// A table goes from MySQL to HDFS with each quality of protection and each kind of credentials. TestProtectionAndCredentials
+// has all their pairs.
 func TestSubmitMatrix(t *testing.T) {
 	h := hadoop(t)
 	home(t, "/user/alice")
 	r := rig.New(t, h.Hadoop, databases.MariaDB(t), &program)
 	table, dir := r.Table(t, dataset.Bench(), 2000), home(t, "/out-matrix")
+	usual := map[string]string{"keytab": "authentication", "ticket": "integrity", "tokens": "privacy"}
 	for name, credentials := range map[string]rig.Call{
 		"keytab": {Args: []string{"--principal", "alice", "--keytab", h.Keytab}},
 		"ticket": {Env: []string{ticketOf(t)}},
 		"tokens": {Env: []string{login.TokenFile + "=" + tokenFile(t, byKeytab(t, "alice"))}},
 	} {
-		for protection := range strings.SplitSeq(every, ",") {
+		others := slices.DeleteFunc(strings.Split(every, ","), func(p string) bool { return p == usual[name] })
+		for _, protection := range rig.Sample([]string{usual[name]}, others...) {
 			t.Run(name+" "+protection, func(t *testing.T) {
 				target := dir + "/" + name + "-" + protection
 				conf := r.ConfWith(t, "hadoop.rpc.protection", protection, "dfs.data.transfer.protection", protection)
