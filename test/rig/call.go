@@ -214,6 +214,22 @@ func (w *Running) Until(t testing.TB, limit time.Duration, what string, cond fun
 	}
 }
 
+// daemonPause is the time between two questions of UntilDaemonSays.
+const daemonPause = 200 * time.Millisecond
+
+// UntilDaemonSays is Until for a condition that asks a daemon of Hadoop, and stays true once it holds. It asks less often,
+// because each answer costs the daemon about 7 ms.
+func (w *Running) UntilDaemonSays(t testing.TB, what string, cond func(context.Context) error) {
+	t.Helper()
+	w.Until(t, Timeout, what, func(ctx context.Context) error {
+		err := cond(ctx)
+		if err != nil {
+			<-time.After(daemonPause)
+		}
+		return err
+	})
+}
+
 // AwaitMessage waits until weft has printed a text on standard error.
 func (w *Running) AwaitMessage(t testing.TB, text string) {
 	t.Helper()

@@ -102,7 +102,7 @@ var errNoApplication = errors.New("YARN knows no application of the run")
 func (w *Running) Application(t testing.TB, r *Rig, run string) string {
 	t.Helper()
 	var id string
-	w.Until(t, Timeout, "application of run "+run, func(ctx context.Context) error {
+	w.UntilDaemonSays(t, "application of run "+run, func(ctx context.Context) error {
 		apps, err := r.Apps(ctx, run)
 		if err == nil && len(apps) == 0 {
 			err = errNoApplication

@@ -9,8 +9,6 @@ import (
 	"path"
 	"testing"
 	"time"
-
-	"github.com/weft-hadoop/weft/test/rig"
 )
 
 var errNoAttempt = errors.New("no folder")
@@ -21,7 +19,7 @@ func (d *slowRun) attemptsFolder() string { return path.Dir(d.target) + "/.weft-
 // awaitAttempt waits until the n-th attempt has made its folder.
 func (d *slowRun) awaitAttempt(t *testing.T, n int) {
 	t.Helper()
-	d.weft.Until(t, rig.Timeout, fmt.Sprintf("folder of attempt %d", n), func(ctx context.Context) error {
+	d.weft.UntilDaemonSays(t, fmt.Sprintf("folder of attempt %d", n), func(ctx context.Context) error {
 		entries, err := d.Entries(ctx, d.attemptsFolder())
 		if err == nil && len(entries) < n {
 			err = errNoAttempt

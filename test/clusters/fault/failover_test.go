@@ -77,7 +77,7 @@ func (d *slowRun) folder() string { return "/user/" + d.Hadoop.Superuser() + "/.
 // awaitJournalFiles waits until the current generation has written at least n journal files.
 func (d *slowRun) awaitJournalFiles(t *testing.T, n int) {
 	t.Helper()
-	d.weft.Until(t, rig.Timeout, fmt.Sprintf("%d files in the journal", n), func(ctx context.Context) error {
+	d.weft.UntilDaemonSays(t, fmt.Sprintf("%d files in the journal", n), func(ctx context.Context) error {
 		have, err := d.countJournalFiles(ctx)
 		if err == nil && have < n {
 			err = fmt.Errorf("it has %d", have)
