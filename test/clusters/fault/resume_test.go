@@ -97,11 +97,13 @@ func TestF36ClientSignals(t *testing.T) {
 	t.Cleanup(func() { signal.Stop(heard) })
 	r := haCluster.rigWithHold(t)
 	table := r.Table(t, dataset.Wide(), 4000)
-	for _, tt := range []struct {
+	type ending struct {
 		signal syscall.Signal
 		code   int // -1 if the signal kills the process
 		kills  bool
-	}{{syscall.SIGINT, 130, true}, {syscall.SIGTERM, 143, true}, {syscall.SIGHUP, -1, false}, {syscall.SIGKILL, -1, false}} {
+	}
+	usual := []ending{{syscall.SIGTERM, 143, true}, {syscall.SIGHUP, -1, false}, {syscall.SIGKILL, -1, false}}
+	for _, tt := range rig.Sample(usual, ending{syscall.SIGINT, 130, true}) {
 		t.Run(tt.signal.String(), func(t *testing.T) {
 			r.Hold(t)
 			d := submitSlow(t, r, table, runOptions{channels: 1, slots: 1, rowsPerSecond: 4000, run: "client-" + tt.signal.String()})
