@@ -10,67 +10,71 @@ import (
 	"strings"
 )
 
-// An AppCDS archive holds the parsed classes of the daemons. It saves 40 percent of the CPU time of a start. Creating
-// it takes about 30 s, so the first start on a machine does not create it:
+// classArchive is an AppCDS archive, which holds the parsed classes of a server. It saves much of the CPU time of a start.
+// Creating it takes as long as several starts, so the first start on a machine does not create it:
 //
-//	first start    daemons write lists of the classes they load  ->  cds-<build>.lists/
-//	second start   the lists are merged and dumped, once         ->  archive-<build>/hadoop.jsa
-//	later starts   -XX:SharedArchiveFile=hadoop.jsa
+//	first start    the JVMs write lists of the classes they load  ->  cds-<build>.lists/
+//	second start   the lists are merged and dumped, once          ->  archive-<build>/classes.jsa
+//	later starts   -XX:SharedArchiveFile=classes.jsa
 //
 // Both are stored in the folder of the jars, because an archive is valid only for these jars and this build of the JVM.
-// A JVM ignores an invalid archive, so the archive cannot break a start.
+// A JVM ignores an invalid archive, so the archive cannot break a start. The zero value is no archive.
+type classArchive struct {
+	file      string // empty while there is no archive
+	newLists  string // if not empty, the JVMs write their lists into this folder
+	keptLists string // the name of that folder once the server has started
+}
 
-// useArchive sets k.archive if an archive exists or can be created. Otherwise it sets k.classList.
-func (k *kit) useArchive(ctx context.Context, jars string) error {
-	name, lists := "archive-"+k.jvm.build, filepath.Join(jars, "cds-"+k.jvm.build+".lists")
-	if !isDir(filepath.Join(jars, name)) && !isDir(lists) {
-		fresh, err := os.MkdirTemp(jars, name+".new-")
-		if err != nil {
-			return fmt.Errorf("make folder for class lists: %w", err)
-		}
-		k.classList = fresh
-		return nil
+// archiveOf returns the archive for the jars in a folder of the cache. It creates the archive if the lists exist.
+func (j jvm) archiveOf(ctx context.Context, folder, classPath string) (a classArchive, err error) {
+	name, lists := "archive-"+j.build, filepath.Join(folder, "cds-"+j.build+".lists")
+	if !isDir(filepath.Join(folder, name)) && !isDir(lists) {
+		a.keptLists = lists
+		a.newLists, err = os.MkdirTemp(folder, name+".new-")
+		return a, err
 	}
-	dir, err := cachedFolder(ctx, jars, name, prepareLimit, func(ctx context.Context, dir string) error {
-		return k.dump(ctx, lists, dir)
+	dir, err := cachedFolder(ctx, folder, name, prepareLimit, func(ctx context.Context, dir string) error {
+		return j.dump(ctx, classPath, lists, dir)
 	})
 	if errors.Is(err, context.DeadlineExceeded) { // the machine is busy; the next start tries again
-		return ctx.Err()
+		return a, ctx.Err()
 	}
-	if err != nil {
-		return err
+	if file := filepath.Join(dir, archiveFile); err == nil && isFile(file) {
+		a.file = file
 	}
-	if archive := filepath.Join(dir, "hadoop.jsa"); isFile(archive) {
-		k.archive = archive
+	return a, err
+}
+
+const archiveFile = "classes.jsa"
+
+// flags makes the JVM of this name use the archive, or write its list. Its class path must begin with that of the archive.
+func (a classArchive) flags(name string) []string {
+	switch {
+	case a.file != "":
+		return []string{"-XX:SharedArchiveFile=" + a.file}
+	case isDir(a.newLists):
+		return []string{"-XX:DumpLoadedClassList=" + filepath.Join(a.newLists, name+".lst")}
 	}
 	return nil
 }
 
-// archiveFlags makes a JVM use the archive, if there is one. Its class path must begin with k.classPath.
-func (k kit) archiveFlags() []string {
-	if k.archive == "" {
-		return nil
-	}
-	return []string{"-XX:SharedArchiveFile=" + k.archive}
-}
-
-// keepClassLists stores the lists of the first Hadoop that becomes ready. Its daemons continue to write to the open
+// keepLists stores the lists of the first server that becomes ready. Its JVMs continue to write to the open
 // files, which is harmless.
-func (k kit) keepClassLists() {
-	if k.classList != "" { // fails when another Hadoop was first
-		os.Rename(k.classList, filepath.Join(filepath.Dir(k.classList), "cds-"+k.jvm.build+".lists"))
+func (a classArchive) keepLists() {
+	if a.newLists != "" { // fails when another server was first
+		os.Rename(a.newLists, a.keptLists)
 	}
 }
 
-// dropClassLists removes lists that were not kept.
-func (k kit) dropClassLists() {
-	if k.classList != "" {
-		os.RemoveAll(k.classList)
+// dropLists removes lists that were not kept.
+func (a classArchive) dropLists() {
+	if a.newLists != "" {
+		os.RemoveAll(a.newLists)
 	}
 }
 
 // dump makes the archive. It records a failure of the JVM, so that later starts do not try again. It does not record a timeout.
-func (k *kit) dump(ctx context.Context, lists, dir string) error {
+func (j jvm) dump(ctx context.Context, classPath, lists, dir string) error {
 	merged, err := mergeClassLists(lists)
 	if err != nil {
 		return err
@@ -80,16 +84,16 @@ func (k *kit) dump(ctx context.Context, lists, dir string) error {
 		return err
 	}
 	// The archive does not store its own path, so its folder can be renamed later.
-	_, err = commandOutput(ctx, dir, os.Environ(), k.jvm.java, "-XX:+UseSerialGC", "-Xshare:dump", "-XX:SharedClassListFile="+list,
-		"-XX:SharedArchiveFile="+filepath.Join(dir, "hadoop.jsa"), "-cp", k.classPath)
+	_, err = commandOutput(ctx, dir, os.Environ(), j.java, "-XX:+UseSerialGC", "-Xshare:dump", "-XX:SharedClassListFile="+list,
+		"-XX:SharedArchiveFile="+filepath.Join(dir, archiveFile), "-cp", classPath)
 	if err != nil && ctx.Err() == nil {
 		return os.WriteFile(filepath.Join(dir, "failed"), []byte(err.Error()+"\n"), 0o644)
 	}
 	return err
 }
 
-// mergeClassLists joins the lists and removes duplicates. It drops an incomplete last line, and classes of custom
-// loaders, which have an id or a source. It also drops Bouncy Castle: the JVM loads classes of signed jars slowly and
+// mergeClassLists joins the lists and removes duplicates. It drops an incomplete last line, the ids, which hold only
+// within one list, and classes of custom loaders, which have a source. It also drops Bouncy Castle: the JVM loads classes of signed jars slowly and
 // does not archive them.
 func mergeClassLists(dir string) ([]byte, error) {
 	files, err := filepath.Glob(filepath.Join(dir, "*.lst"))
@@ -105,9 +109,10 @@ func mergeClassLists(dir string) ([]byte, error) {
 		}
 		lines := strings.Split(string(text), "\n")
 		for _, l := range lines[:len(lines)-1] {
-			if !seen[l] && !strings.Contains(l, " id:") && !strings.Contains(l, "source:") && !strings.Contains(l, "org/bouncycastle/") {
-				seen[l] = true
-				merged.WriteString(l + "\n")
+			entry, _, _ := strings.Cut(l, " id:")
+			if !seen[entry] && !strings.Contains(l, "source:") && !strings.Contains(l, "org/bouncycastle/") {
+				seen[entry] = true
+				merged.WriteString(entry + "\n")
 			}
 		}
 	}

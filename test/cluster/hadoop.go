@@ -64,7 +64,7 @@ func startHadoop(ctx context.Context, opts HadoopOptions, kit kit) (*Hadoop, err
 	if err != nil {
 		return nil, fmt.Errorf("start hadoop: %w", err)
 	}
-	defer kit.dropClassLists()
+	defer kit.archive.dropLists()
 	h := newHadoop(box)
 	if err := h.bringUp(ctx, opts, kit); err != nil {
 		return nil, fmt.Errorf("start hadoop: %w", errors.Join(err, h.Close()))
@@ -109,7 +109,7 @@ func (h *Hadoop) bringUp(ctx context.Context, opts HadoopOptions, kit kit) error
 		return err
 	}
 	if !opts.HDFSOnly { // their lists would lack most classes
-		kit.keepClassLists()
+		kit.archive.keepLists()
 	}
 	return h.prepareHDFS(ctx)
 }

@@ -20,11 +20,8 @@ const groupKill = `#!/bin/bash
 kill "$1" -- "$2"
 `
 
-// kitFor returns the kit of the release that the options ask for.
-func kitFor(ctx context.Context, cache string, opts HadoopOptions) (kit, error) {
-	if !opts.Hadoop2 {
-		return prepareKit(ctx, cache, opts.HA)
-	}
+// prepareHadoop2 fetches and makes what Hadoop 2 lacks in the cache.
+func prepareHadoop2(ctx context.Context, cache string) (kit, error) {
 	compiler, err := findJVM(ctx, cache)
 	if err != nil {
 		return kit{}, err

@@ -22,7 +22,7 @@ const HiveZone = "Asia/Shanghai"
 
 // HiveOptions says what StartHive starts. The zero value is Hive 4 on the local file system.
 type HiveOptions struct {
-	// Version is Hive4, Hive3, Hive2 or Hive1; empty means Hive4.
+	// Version is the release; empty means Hive4.
 	Version HiveVersion
 	// Queries gives Hive 1, 2 or 3 a HiveServer2. Hive 4 always has one.
 	Queries bool
@@ -73,6 +73,7 @@ func StartHive(ctx context.Context, opts HiveOptions) (*Hive, error) {
 		return nil, err
 	}
 	kit, err := prepareHive(ctx, cache, opts.Version)
+	defer kit.archive.dropLists()
 	if err == nil && opts.S3A {
 		err = kit.addS3A(ctx, cache)
 	}
@@ -87,6 +88,7 @@ func StartHive(ctx context.Context, opts HiveOptions) (*Hive, error) {
 	if err := h.bringUp(ctx, opts, kit); err != nil {
 		return nil, fmt.Errorf("start hive: %w", errors.Join(err, h.Close()))
 	}
+	kit.archive.keepLists()
 	return h, nil
 }
 
@@ -115,7 +117,7 @@ func (h *Hive) bringUp(ctx context.Context, opts HiveOptions, kit hiveKit) (err 
 	if lay.metastore, err = h.box.ports.take(); err != nil {
 		return err
 	}
-	if opts.Version == Hive4 || opts.Queries {
+	if opts.Version >= Hive40 || opts.Queries {
 		if lay.server, err = h.box.ports.take(); err != nil {
 			return err
 		}

@@ -5,7 +5,7 @@
   <artifactId>hive-4</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-  <properties><hive.version>4.0.1</hive.version><hadoop.version>3.3.6</hadoop.version></properties>
+  <properties><hive.version>4.2.1</hive.version><hadoop.version>3.5.0</hadoop.version></properties>
   <dependencies>
     <dependency><groupId>org.apache.hive</groupId><artifactId>hive-service</artifactId><version>${hive.version}</version>
       <exclusions>
@@ -14,8 +14,12 @@
         <exclusion><groupId>org.apache.hadoop</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>org.apache.atlas</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>io.netty</groupId><artifactId>netty-all</artifactId></exclusion>
+        <exclusion><groupId>org.apache.hive</groupId><artifactId>hive-llap-common</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <!-- Hive also asks for the tests of this module, which are not published. -->
+    <dependency><groupId>org.apache.hive</groupId><artifactId>hive-llap-common</artifactId><version>${hive.version}</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.apache.hive</groupId><artifactId>hive-standalone-metastore-server</artifactId><version>${hive.version}</version>
       <exclusions>
         <exclusion><groupId>jdk.tools</groupId><artifactId>jdk.tools</artifactId></exclusion>
@@ -32,8 +36,6 @@
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-hdfs</artifactId><version>${hadoop.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.antlr</groupId><artifactId>antlr-runtime</artifactId><version>3.5.2</version></dependency>
-    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>27.0-jre</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>1.7.36</version></dependency>
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j-impl</artifactId><version>2.18.0</version></dependency>
   </dependencies>
 </project>

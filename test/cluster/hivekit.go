@@ -3,15 +3,14 @@ package cluster
 import (
 	"context"
 	_ "embed"
-	"errors"
-	"fmt"
 	"os"
-	"path/filepath"
-	"time"
 )
 
 //go:embed hive4.xml
 var hive4Pom string
+
+//go:embed hive40.xml
+var hive40Pom string
 
 //go:embed hive3.xml
 var hive3Pom string
@@ -24,7 +23,9 @@ type HiveVersion string
 
 // The releases that tests run against.
 const (
-	Hive4 HiveVersion = "4.0.1"
+	Hive4 HiveVersion = "4.2.1"
+	// Hive40 runs on Java 17, with the libraries of Hadoop 3.3.
+	Hive40 HiveVersion = "4.0.1"
 	// Hive3 runs on Java 8: its queries fail on later versions.
 	Hive3 HiveVersion = "3.1.3"
 	// Hive2 and Hive1 run on Java 8, with the libraries of Hadoop 2.7. They have no transactions.
@@ -38,142 +39,47 @@ type hiveKit struct {
 	classPath string
 	db        string   // a Derby database with the metastore's tables: copying it saves a JVM start of 4 s
 	flags     []string // more flags of the JVM
-}
-
-// distribution is the artifact with the metastore's binary distribution, the only one that has the SQL scripts.
-func (v HiveVersion) distribution() (artifact, folder, schemaTool string) {
-	if v == Hive3 {
-		return "hive-standalone-metastore", "apache-hive-metastore-3.1.3-bin", "org.apache.hadoop.hive.metastore.tools.MetastoreSchemaTool"
-	}
-	return "hive-standalone-metastore-server", "apache-hive-metastore-4.0.1-bin",
-		"org.apache.hadoop.hive.metastore.tools.schematool.MetastoreSchemaTool"
+	archive   classArchive
 }
 
 // prepareHive fetches and makes what is missing in the cache: about 250 MB for each release.
-func prepareHive(ctx context.Context, cache string, version HiveVersion) (hiveKit, error) {
+func prepareHive(ctx context.Context, cache string, version HiveVersion) (kit hiveKit, _ error) {
 	j, err := findJVM(ctx, cache)
 	if err != nil {
-		return hiveKit{}, err
+		return kit, err
 	}
 	if version.isOld() {
 		return prepareOldHive(ctx, cache, j, version)
 	}
-	pom, kit := hive4Pom, hiveKit{jvm: j, flags: hiveOpens()}
-	if version == Hive3 {
-		pom, kit.flags = hive3Pom, nil
-		if kit.jvm, err = java8(ctx, cache); err != nil {
-			return hiveKit{}, err
-		}
+	pom, find := hive4Pom, findJVM
+	switch kit.flags = hiveOpens(); version {
+	case Hive40:
+		pom, find = hive40Pom, java17
+	case Hive3:
+		pom, find, kit.flags = hive3Pom, java8, nil
 	}
-	name := fmt.Sprintf("hive-%s-%s", version, shortHash(pom+hiveServers+j.build))
-	dir, err := cachedFolder(ctx, cache, name, 5*fetchLimit, func(ctx context.Context, dir string) error {
-		if err := mavenJars(ctx, cache, j, pom, dir); err != nil {
-			return err
-		}
-		return buildHiveKit(ctx, cache, j, kit, version, dir)
-	})
+	if kit.jvm, err = find(ctx, cache); err != nil {
+		return kit, err
+	}
+	folder, err := pomJars(ctx, cache, j, pom)
 	if err != nil {
-		return hiveKit{}, err
+		return kit, err
 	}
-	kit.db = filepath.Join(dir, "db")
-	kit.classPath, err = hiveClassPath(dir)
+	if kit.classPath, err = classPath(folder); err != nil {
+		return kit, err
+	}
+	if kit.db, err = kit.derbyMetastore(ctx, cache, version); err != nil {
+		return kit, err
+	}
+	launcher, err := kit.jvm.cachedClass(ctx, cache, kit.classPath, "HiveServers", hiveServers)
+	if err == nil && version == Hive4 {
+		kit.archive, err = kit.jvm.archiveOf(ctx, folder, kit.classPath)
+	}
+	kit.classPath += ":" + launcher
 	return kit, err
 }
 
-// hiveClassPath is the launcher and the jars.
-func hiveClassPath(dir string) (string, error) {
-	jars, err := classPath(dir)
-	return filepath.Join(dir, "classes") + ":" + jars, err
-}
-
-// java8Package is the build of conda-forge. Debian's stable releases have no Java 8.
-const java8Package = "openjdk=8.0.472"
-
-// java8 returns a Java 8 in the cache.
-func java8(ctx context.Context, cache string) (jvm, error) {
-	home, err := condaFolder(ctx, cache, java8Package)
-	return jvm{home: home, java: filepath.Join(home, "bin", "java"), isJava8: true}, err
-}
-
-// buildHiveKit compiles the launcher, and makes the database with the scripts of the distribution.
-func buildHiveKit(ctx context.Context, cache string, j jvm, kit hiveKit, version HiveVersion, dir string) error {
-	home, err := unpackMetastore(ctx, cache, j, version, dir)
-	if err != nil {
-		return err
-	}
-	if err := compileHive(ctx, j, dir); err != nil {
-		return err
-	}
-	_, _, schemaTool := version.distribution()
-	if err := makeHiveSchema(ctx, kit, dir, home, schemaTool); err != nil {
-		return err
-	}
-	return os.RemoveAll(home)
-}
-
-// unpackMetastore puts the distribution of the metastore into dir, and returns its folder.
-func unpackMetastore(ctx context.Context, cache string, j jvm, version HiveVersion, dir string) (home string, _ error) {
-	artifact, folder, _ := version.distribution()
-	err := runMaven(ctx, cache, j, dir, "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy", "-DoutputDirectory="+dir,
-		fmt.Sprintf("-Dartifact=org.apache.hive:%s:%s:tar.gz:bin", artifact, version))
-	if err != nil {
-		return "", err
-	}
-	archive := filepath.Join(dir, fmt.Sprintf("%s-%s-bin.tar.gz", artifact, version))
-	if _, err := commandOutput(ctx, dir, os.Environ(), "tar", "-xzf", archive); err != nil {
-		return "", err
-	}
-	return filepath.Join(dir, folder), os.Remove(archive)
-}
-
-// compileHive compiles HiveServers.java into dir/classes.
-func compileHive(ctx context.Context, j jvm, dir string) error {
-	source := filepath.Join(dir, "HiveServers.java")
-	if err := os.WriteFile(source, []byte(hiveServers), 0o644); err != nil {
-		return err
-	}
-	jars, err := classPath(dir)
-	if err != nil {
-		return err
-	}
-	_, err = commandOutput(ctx, dir, os.Environ(), j.java, "-m", "jdk.compiler/com.sun.tools.javac.Main",
-		"--release", "8", "-proc:none", "-cp", jars, "-d", filepath.Join(dir, "classes"), source)
-	return err
-}
-
-// makeHiveSchema fills dir/db.
-func makeHiveSchema(ctx context.Context, kit hiveKit, dir, home, schemaTool string) error {
-	work, err := os.MkdirTemp("", "weft-hive-schema-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(work)
-	lay := hiveLayout{dir: work, db: filepath.Join(dir, "db")}
-	if err := lay.write(); err != nil {
-		return err
-	}
-	path, err := hiveClassPath(dir)
-	if err != nil {
-		return err
-	}
-	if lib := filepath.Join(home, "lib"); isDir(lib) { // the tool needs its own jars; HiveServer2 has a different SQL shell
-		path = filepath.Join(lib, "*") + ":" + path
-	}
-	kit.classPath = path
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
-	defer cancel()
-	env := append(kit.env(work), "METASTORE_HOME="+home)
-	if _, err := commandOutput(ctx, work, env, kit.argv(work, schemaTool, "-dbType", "derby", "-initSchema")...); err != nil {
-		return err
-	}
-	locks, err := filepath.Glob(filepath.Join(lay.db, "*.lck"))
-	for _, lock := range locks {
-		err = errors.Join(err, os.Remove(lock))
-	}
-	return err
-}
-
-// hiveOpens returns the flags that let Hive use reflection on packages that Java 17 closes.
+// hiveOpens returns the flags that let Hive use reflection on packages that Java closes since release 17.
 func hiveOpens() []string {
 	flags := []string{"--add-opens", "java.sql/java.sql=ALL-UNNAMED"}
 	for _, pkg := range []string{"java.lang", "java.lang.reflect", "java.net", "java.util", "java.nio", "java.util.concurrent",
@@ -189,7 +95,11 @@ func (k hiveKit) argv(dir, class string, args ...string) []string {
 		"-Dderby.stream.error.file=" + dir + "/log/derby.log", "-Dderby.system.durability=test",
 		"-Dlog4j2.configurationFile=" + dir + "/conf/log4j2.properties"}
 	argv = append(append(argv, quickStartFlags()...), k.flags...)
-	return append(append(argv, "-cp", dir+"/conf:"+k.classPath, class), args...)
+	path := dir + "/conf:" + k.classPath // the jars of Hive 1 and 2 have settings for the log
+	if flags := k.archive.flags("hive"); flags != nil {
+		argv, path = append(argv, flags...), k.classPath+":"+dir+"/conf"
+	}
+	return append(append(argv, "-cp", path, class), args...)
 }
 
 // env is the whole environment of a Java program of Hive.

@@ -79,6 +79,8 @@ func prepareHiveLogins(ctx context.Context, cache string) (hiveKit, error) {
 	if err != nil {
 		return kit, err
 	}
+	kit.archive.dropLists()
+	kit.archive = classArchive{} // it does not fit a class path that begins with another class
 	jar := directory + "-" + version + ".jar"
 	dir, err := cachedFolder(ctx, cache, "hivelogins-"+shortHash(hiveLoginsSource+jar+kit.classPath), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		err := runMaven(ctx, cache, kit.jvm, dir, "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy", "-DoutputDirectory="+dir,

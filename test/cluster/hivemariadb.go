@@ -5,8 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 
 	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
@@ -39,7 +37,7 @@ func (l *hiveLayout) useMariaDB(ctx context.Context, opts HiveOptions, kit *hive
 	if err != nil {
 		return "", err
 	}
-	script, err := mysqlSchemaScript(ctx, cache, j, opts.Version)
+	script, err := metastoreSchema(ctx, cache, j, opts.Version, "mysql")
 	if err != nil {
 		return "", err
 	}
@@ -59,25 +57,4 @@ func (l *hiveLayout) useMariaDB(ctx context.Context, opts HiveOptions, kit *hive
 	}
 	_, err = db.ExecContext(ctx, "ALTER DATABASE CHARACTER SET latin1;\n"+script) // the keys are too long for utf8mb4
 	return schema, errors.Join(err, db.Close())
-}
-
-// mysqlSchemaScript returns the statements with which Hive makes the tables of its metastore in MySQL.
-func mysqlSchemaScript(ctx context.Context, cache string, j jvm, version HiveVersion) (string, error) {
-	const kept = "schema.sql"
-	dir, err := cachedFolder(ctx, cache, "hive-mysql-"+string(version), 3*fetchLimit, func(ctx context.Context, dir string) error {
-		home, err := unpackMetastore(ctx, cache, j, version, dir)
-		if err != nil {
-			return err
-		}
-		name := fmt.Sprintf("hive-schema-%.3s.0.mysql.sql", version) // each patch release has the schema of the first
-		if err := os.Rename(filepath.Join(home, "scripts", "metastore", "upgrade", "mysql", name), filepath.Join(dir, kept)); err != nil {
-			return err
-		}
-		return os.RemoveAll(home)
-	})
-	if err != nil {
-		return "", err
-	}
-	script, err := os.ReadFile(filepath.Join(dir, kept))
-	return string(script), err
 }

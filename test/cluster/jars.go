@@ -13,8 +13,12 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
-//go:embed pom.xml
-var hadoopPom string
+var (
+	//go:embed pom.xml
+	hadoopPom string
+	//go:embed hadoop34.xml
+	hadoop34Pom string
+)
 
 // fetchLimit bounds one download of all jars (93 MB) or of one server's packages.
 const fetchLimit = 10 * time.Minute
@@ -22,12 +26,12 @@ const fetchLimit = 10 * time.Minute
 // copyGoal is pinned: another version of the plugin may copy other jars.
 const copyGoal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
 
-func hadoopFolder() string { return "hadoop-" + shortHash(hadoopPom) }
+func hadoopFolder(pom string) string { return "hadoop-" + shortHash(pom) }
 
-// hadoopJars returns the folder with every jar of pom.xml, fetched by Maven once per content of pom.xml.
-func hadoopJars(ctx context.Context, cache string, j jvm) (string, error) {
-	return cachedFolder(ctx, cache, hadoopFolder(), 3*fetchLimit, func(ctx context.Context, dir string) error {
-		return mavenJars(ctx, cache, j, hadoopPom, dir)
+// hadoopJars returns the folder with every jar of a release of Hadoop 3. Maven fetches them once for each content of the pom.
+func hadoopJars(ctx context.Context, cache string, j jvm, pom string) (string, error) {
+	return cachedFolder(ctx, cache, hadoopFolder(pom), 3*fetchLimit, func(ctx context.Context, dir string) error {
+		return mavenJars(ctx, cache, j, pom, dir)
 	})
 }
 
@@ -51,8 +55,9 @@ func runMaven(ctx context.Context, cache string, j jvm, dir string, args ...stri
 		return err
 	}
 	defer l.Close()
-	argv := append([]string{maven.find(), "-B", "-q", "-Dmaven.repo.local=" + filepath.Join(cache, "m2")}, args...)
-	env := append(os.Environ(), "JAVA_HOME="+j.home)
+	argv := append([]string{maven.find(), "-B", "-q", "-Daether.dependencyCollector.bf.threads=16", "-Daether.connector.basic.threads=16",
+		"-Dmaven.repo.local=" + filepath.Join(cache, "m2")}, args...)
+	env := append(os.Environ(), "JAVA_HOME="+j.home, "MAVEN_OPTS=-XX:TieredStopAtLevel=1 "+os.Getenv("MAVEN_OPTS"))
 	return retryDownload(ctx, func(ctx context.Context) error {
 		_, err := commandOutput(ctx, dir, env, argv...)
 		return err

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -13,15 +14,15 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
-// Hadoop 3.4 calls security-manager methods that JDK 24 removed, and is compiled for 8.
-const (
-	minJava = 11
-	maxJava = 23
-)
+// minJava is the release of Java that the current servers run on.
+const minJava = 25
+
+// java8Package is the build of conda-forge. Debian's stable releases have no Java 8.
+const java8Package = "openjdk=8.0.472"
 
 var (
-	java17 = tool{"/usr/lib/jvm/java-17-openjdk-*/bin/java", "openjdk-17-jdk-headless"}
-	maven  = tool{"mvn", "maven"}
+	debianJava17 = tool{"/usr/lib/jvm/java-17-openjdk-*/bin/javac", "openjdk-17-jdk-headless"}
+	maven        = tool{"mvn", "maven"}
 )
 
 // jvm is the Java that runs the daemons.
@@ -30,7 +31,7 @@ type jvm struct {
 	java  string // the program
 	build string // first 12 hex digits of the hash of what java -version prints; an AppCDS archive fits one build only
 
-	isJava8 bool // it has no modules
+	release int // such as 25
 }
 
 // quickStartFlags returns JVM flags for servers that live for minutes and share few cores. They leave out the optimising compiler,
@@ -40,53 +41,68 @@ func quickStartFlags() []string {
 		"-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"}
 }
 
-var javaVersion = regexp.MustCompile(`version "(\d+)`)
+var javaVersion = regexp.MustCompile(`version "(?:1\.)?(\d+)`)
 
-// JavaHome returns the JAVA_HOME for a program with the libraries of Hadoop, such as Spark. The java in PATH may be too new.
-func JavaHome(ctx context.Context) (string, error) {
+// Java17Home returns the JAVA_HOME for a program that cannot run on the java in PATH.
+func Java17Home(ctx context.Context) (string, error) {
 	cache, err := testenv.CacheDir()
 	if err != nil {
 		return "", err
 	}
-	j, err := findJVM(ctx, cache)
+	j, err := java17(ctx, cache)
 	return j.home, err
 }
 
-// findJVM prefers Debian's JDK 17, then a java in PATH that Hadoop supports. If there is neither, it installs JDK 17.
-func findJVM(ctx context.Context, cache string) (jvm, error) {
-	if java17.find() == "" {
-		if j, err := inspectJVM(ctx, tool{program: "java"}.find()); err == nil {
-			return j, nil
-		}
+// javaFinder returns one release of Java. It may install that.
+type javaFinder func(ctx context.Context, cache string) (jvm, error)
+
+// findJVM returns the java in PATH.
+func findJVM(ctx context.Context, _ string) (jvm, error) {
+	j, err := inspectJVM(ctx, "java")
+	if err == nil && j.release < minJava {
+		err = fmt.Errorf("%s is Java %d", j.java, j.release)
 	}
-	if err := install(ctx, cache, java17); err != nil {
-		return jvm{}, err
+	if err != nil {
+		return jvm{}, fmt.Errorf("the test servers need a JDK %d in PATH: %w", minJava, err)
 	}
-	return inspectJVM(ctx, java17.find())
+	return j, nil
 }
 
-func inspectJVM(ctx context.Context, java string) (jvm, error) {
-	if java == "" {
-		return jvm{}, fmt.Errorf("find java: none in PATH")
+// java17 returns Debian's JDK 17, which it installs if necessary.
+func java17(ctx context.Context, cache string) (jvm, error) {
+	if err := install(ctx, cache, debianJava17); err != nil {
+		return jvm{}, err
 	}
-	real, err := filepath.EvalSymlinks(java)
+	return inspectJVM(ctx, filepath.Join(filepath.Dir(debianJava17.find()), "java"))
+}
+
+// java8 returns a Java 8 in the cache.
+func java8(ctx context.Context, cache string) (jvm, error) {
+	home, err := condaFolder(ctx, cache, java8Package)
+	return jvm{home: home, java: filepath.Join(home, "bin", "java"), release: 8}, err
+}
+
+// inspectJVM asks a program for its version.
+func inspectJVM(ctx context.Context, program string) (jvm, error) {
+	java, err := exec.LookPath(program)
 	if err != nil {
-		return jvm{}, fmt.Errorf("find java: %w", err)
+		return jvm{}, err
+	}
+	if java, err = filepath.EvalSymlinks(java); err != nil {
+		return jvm{}, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, readyLimit)
 	defer cancel()
-	out, err := commandOutput(ctx, "/", os.Environ(), real, "-version")
+	out, err := commandOutput(ctx, "/", os.Environ(), java, "-version")
 	if err != nil {
 		return jvm{}, err
 	}
 	m := javaVersion.FindStringSubmatch(out)
 	if m == nil {
-		return jvm{}, fmt.Errorf("find java: %s -version prints no version", real)
+		return jvm{}, fmt.Errorf("%s -version prints no version", java)
 	}
-	if major, err := strconv.Atoi(m[1]); err != nil || major < minJava || major > maxJava {
-		return jvm{}, fmt.Errorf("find java: %s is version %s, Hadoop needs %d to %d", real, m[1], minJava, maxJava)
-	}
-	return jvm{home: filepath.Dir(filepath.Dir(real)), java: real, build: shortHash(out)}, nil
+	release, err := strconv.Atoi(m[1])
+	return jvm{home: filepath.Dir(filepath.Dir(java)), java: java, build: shortHash(out), release: release}, err
 }
 
 // shortHash names a version of something in the cache.

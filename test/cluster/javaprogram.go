@@ -13,12 +13,17 @@ func JavaProgram(ctx context.Context, pom, class, source string) ([]string, erro
 	return javaProgram(ctx, findJVM, pom, class, source, hiveOpens()...)
 }
 
+// Java17Program is JavaProgram on Java 17.
+func Java17Program(ctx context.Context, pom, class, source string) ([]string, error) {
+	return javaProgram(ctx, java17, pom, class, source, hiveOpens()...)
+}
+
 // Java8Program is JavaProgram on Java 8.
 func Java8Program(ctx context.Context, pom, class, source string) ([]string, error) {
 	return javaProgram(ctx, java8, pom, class, source)
 }
 
-func javaProgram(ctx context.Context, find func(context.Context, string) (jvm, error), pom, class, source string, flags ...string) ([]string, error) {
+func javaProgram(ctx context.Context, find javaFinder, pom, class, source string, flags ...string) ([]string, error) {
 	cache, err := testenv.CacheDir()
 	if err != nil {
 		return nil, err
@@ -39,11 +44,16 @@ func javaProgram(ctx context.Context, find func(context.Context, string) (jvm, e
 	return slices.Concat([]string{j.java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx1g"}, flags, []string{"-cp", classes + ":" + jars, class}), err
 }
 
-// pomClassPath fetches the jars of a pom once, and lists them.
-func pomClassPath(ctx context.Context, cache string, j jvm, pom string) (string, error) {
-	dir, err := cachedFolder(ctx, cache, "jars-"+shortHash(pom), 3*fetchLimit, func(ctx context.Context, dir string) error {
+// pomJars fetches the jars of a pom once, and returns their folder in the cache.
+func pomJars(ctx context.Context, cache string, j jvm, pom string) (string, error) {
+	return cachedFolder(ctx, cache, "jars-"+shortHash(pom), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		return mavenJars(ctx, cache, j, pom, dir)
 	})
+}
+
+// pomClassPath is pomJars, but lists the jars.
+func pomClassPath(ctx context.Context, cache string, j jvm, pom string) (string, error) {
+	dir, err := pomJars(ctx, cache, j, pom)
 	if err != nil {
 		return "", err
 	}

@@ -11,22 +11,32 @@ import (
 type kit struct {
 	jvm       jvm
 	classPath string
-	nnImage   string   // a formatted, empty name folder: copying it saves a JVM start
-	haImage   string   // for a pair of NameNodes: a name folder and the folder of shared edits; "" unless wanted
-	archive   string   // AppCDS archive, "" when there is none
-	classList string   // when not "", daemons write the classes they load into files in this folder
+	nnImage   string // a formatted, empty name folder: copying it saves a JVM start
+	haImage   string // for a pair of NameNodes: a name folder and the folder of shared edits; "" unless wanted
+	archive   classArchive
 	flags     []string // further flags of the JVM
 	nodeFirst string   // goes before the jars in the class path of NodeManagers; "" for nothing
 	pathFirst string   // goes before PATH, with its colon
 }
 
-// prepareKit fetches and makes what is missing in the cache.
-func prepareKit(ctx context.Context, cache string, ha bool) (kit, error) {
-	j, err := findJVM(ctx, cache)
+// kitFor returns the kit of the release that the options ask for.
+func kitFor(ctx context.Context, cache string, opts HadoopOptions) (kit, error) {
+	switch opts.Version {
+	case Hadoop2:
+		return prepareHadoop2(ctx, cache)
+	case Hadoop34:
+		return prepareHadoop3(ctx, cache, java17, hadoop34Pom, opts.HA)
+	}
+	return prepareHadoop3(ctx, cache, findJVM, hadoopPom, opts.HA)
+}
+
+// prepareHadoop3 fetches and makes what the release of a pom lacks in the cache.
+func prepareHadoop3(ctx context.Context, cache string, find javaFinder, pom string, ha bool) (kit, error) {
+	j, err := find(ctx, cache)
 	if err != nil {
 		return kit{}, err
 	}
-	jars, err := hadoopJars(ctx, cache, j)
+	jars, err := hadoopJars(ctx, cache, j, pom)
 	if err != nil {
 		return kit{}, err
 	}
@@ -34,18 +44,16 @@ func prepareKit(ctx context.Context, cache string, ha bool) (kit, error) {
 	if k.classPath, err = classPath(jars); err != nil {
 		return kit{}, err
 	}
-	if k.nnImage, err = k.format(ctx, cache, "nn-"+shortHash(hadoopPom), false); err != nil {
+	if k.nnImage, err = k.format(ctx, cache, "nn-"+shortHash(pom), false); err != nil {
 		return kit{}, err
 	}
 	if ha {
-		if k.haImage, err = k.format(ctx, cache, "nnha-"+shortHash(hadoopPom), true); err != nil {
+		if k.haImage, err = k.format(ctx, cache, "nnha-"+shortHash(pom), true); err != nil {
 			return kit{}, err
 		}
 	}
-	if err := k.useArchive(ctx, jars); err != nil {
-		return kit{}, err
-	}
-	return k, nil
+	k.archive, err = j.archiveOf(ctx, jars, k.classPath)
+	return k, err
 }
 
 // format makes a formatted name folder or, for a pair of NameNodes, a folder with "nn" and "shared-edits". The cluster id is
@@ -87,7 +95,7 @@ func (k kit) format(ctx context.Context, cache, name string, ha bool) (string, e
 // serverArgv begins the command line of a server that works in dir.
 func (j jvm) serverArgv(dir string, heapMiB int) []string {
 	argv := append([]string{j.java, fmt.Sprintf("-Xmx%dm", heapMiB), "-Djava.io.tmpdir=" + dir + "/tmp"}, quickStartFlags()...)
-	if j.isJava8 {
+	if j.release == 8 {
 		return argv
 	}
 	for _, pkg := range []string{"java.lang", "java.util", "java.io"} {
@@ -104,10 +112,7 @@ func (k kit) argv(dir string, d Daemon) []string {
 	if k.nodeFirst != "" && d.kind() == nodeManager {
 		first = k.nodeFirst + ":"
 	} else {
-		argv = append(argv, k.archiveFlags()...)
-	}
-	if k.classList != "" {
-		argv = append(argv, "-XX:DumpLoadedClassList="+filepath.Join(k.classList, string(d)+".lst"))
+		argv = append(argv, k.archive.flags(string(d))...)
 	}
 	argv = append(argv, k.flags...)
 	cp := fmt.Sprintf("%s%s:%s/web:%s/conf/%s", first, k.classPath, dir, dir, d)

@@ -97,7 +97,7 @@ func startKMS(ctx context.Context, box *sandbox, k kit, keytab string, core, sit
 	if err != nil {
 		return nil, err
 	}
-	argv := slices.Concat(k.jvm.serverArgv(box.dir, 256), k.archiveFlags(), k.flags, []string{"-Dkms.config.dir=" + conf, "-Dlog4j.configuration=file:" + conf + "/log4j.properties",
+	argv := slices.Concat(k.jvm.serverArgv(box.dir, 256), k.archive.flags("kms"), k.flags, []string{"-Dkms.config.dir=" + conf, "-Dlog4j.configuration=file:" + conf + "/log4j.properties",
 		"-cp", k.classPath + ":" + dir + "/jars/*:" + conf, "org.apache.hadoop.crypto.key.kms.server.KMSWebServer"})
 	m := &KMS{URI: "kms://https@" + addr(port) + "/kms", Truststore: filepath.Join(dir, "trust.jks"), server: box.newProcess("kms", argv, k.env(box.dir, "kms"))}
 	return m, m.server.start()

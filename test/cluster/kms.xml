@@ -7,7 +7,7 @@
   <packaging>pom</packaging>
   <!-- What the KMS needs beside the jars of pom.xml. -->
   <dependencies>
-    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-kms</artifactId><version>3.4.3</version>
+    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-kms</artifactId><version>3.5.0</version>
       <exclusions>
         <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>

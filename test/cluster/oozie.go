@@ -72,12 +72,16 @@ func prepareOozie(ctx context.Context, cache string, j jvm) (string, error) {
 }
 
 func (o *Oozie) bringUp(ctx context.Context, h *SecureHadoop) error {
-	dir, err := prepareOozie(ctx, o.box.cache, h.kit.jvm)
+	j, err := java17(ctx, o.box.cache) // Oozie is retired, and its libraries cannot read the classes of a newer Java
+	if err != nil {
+		return err
+	}
+	dir, err := prepareOozie(ctx, o.box.cache, j)
 	if err != nil {
 		return err
 	}
 	hcat, err := cachedFolder(ctx, o.box.cache, "hcat-"+shortHash(hcatPom), 3*fetchLimit, func(ctx context.Context, dir string) error {
-		return mavenJars(ctx, o.box.cache, h.kit.jvm, hcatPom, dir)
+		return mavenJars(ctx, o.box.cache, j, hcatPom, dir)
 	})
 	if err != nil {
 		return err
@@ -92,7 +96,7 @@ func (o *Oozie) bringUp(ctx context.Context, h *SecureHadoop) error {
 	if err := o.configure(ctx, h, dir+"/jars/*"); err != nil {
 		return err
 	}
-	argv := slices.Concat(h.kit.jvm.serverArgv(o.box.dir, 512), h.kit.flags, []string{"--add-opens", "java.base/java.net=ALL-UNNAMED",
+	argv := slices.Concat(j.serverArgv(o.box.dir, 512), h.kit.flags, []string{"--add-opens", "java.base/java.net=ALL-UNNAMED",
 		"-Doozie.home.dir=" + o.box.dir, "-Doozie.config.dir=" + o.box.path("conf"), "-Doozie.log.dir=" + o.box.path("log"),
 		"-Doozie.data.dir=" + o.box.path("data"), "-Doozie.log4j.file=log4j.properties", "-Dderby.system.durability=test",
 		"-cp", dir + "/classes:" + dir + "/jars/*:" + o.box.path("conf") + ":" + hcat + "/jars/*", "org.apache.oozie.server.EmbeddedOozieServer"})

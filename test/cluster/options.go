@@ -13,11 +13,22 @@ const (
 	maxDataNodes    = 4
 )
 
+// HadoopVersion is a release of Hadoop.
+type HadoopVersion string
+
+// The releases that tests run against.
+const (
+	Hadoop35 HadoopVersion = "3.5"
+	// Hadoop34 runs on Java 17. It has no KMS.
+	Hadoop34 HadoopVersion = "3.4"
+	// Hadoop2 runs on Java 8. It has no HA, no KMS and no ACLs, and always enforces memory limits.
+	Hadoop2 HadoopVersion = "2.7"
+)
+
 // HadoopOptions configures StartHadoop. The zero value is a typical cluster with one NodeManager.
 type HadoopOptions struct {
-	// Hadoop2 runs Hadoop 2.7 on Java 8 in place of Hadoop 3.4. It has no HA, no KMS and no ACLs, and always enforces
-	// memory limits.
-	Hadoop2 bool
+	// Version is the release; empty means Hadoop35.
+	Version HadoopVersion
 	// HDFSOnly leaves out ResourceManager and NodeManagers, which take most of the time and memory of a start.
 	HDFSOnly bool
 	// NodeManagers is their number, 1 to 8; 0 means 1.
@@ -30,7 +41,7 @@ type HadoopOptions struct {
 	HA bool
 	// MemoryEnforced makes the NodeManagers poll containers and kill those that exceed their physical or virtual memory
 	// limit (2.1 times the physical). It sets yarn.nodemanager.resource.memory.enforced=false, because that property refers
-	// to cgroups. By default Hadoop 3.3 and 3.4 kill nothing.
+	// to cgroups. By default Hadoop 3.3 and later kill nothing.
 	MemoryEnforced bool
 	// NodeMemoryMB and NodeVCores are the capacity of each NodeManager, and may exceed the hardware. 0 means 8192 and 16.
 	NodeMemoryMB, NodeVCores int

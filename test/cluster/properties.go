@@ -72,7 +72,7 @@ func (l layout) hdfs() props {
 	return props{
 		"dfs.replication":                                      "1",
 		"dfs.namenode.rpc-bind-host":                           "127.0.0.1",
-		"dfs.namenode.acls.enabled":                            strconv.FormatBool(!l.opts.Hadoop2), // the default of each release
+		"dfs.namenode.acls.enabled":                            strconv.FormatBool(l.opts.Version != Hadoop2), // the default of each release
 		"dfs.heartbeat.interval":                               "1",
 		"dfs.namenode.safemode.extension":                      "0",
 		"dfs.namenode.safemode.min.datanodes":                  "1",

@@ -160,7 +160,7 @@ func TestMergeClassLists(t *testing.T) {
 	dir := t.TempDir()
 	lists := map[string]string{
 		"a.lst": "java/lang/Object\na/B\na/B id: 7\n@lambda-proxy x\nhalf/a/li",
-		"b.lst": "a/B\nc/D source: file\norg/bouncycastle/F\nc/E\n",
+		"b.lst": "a/B\nc/D id: 8 source: file\norg/bouncycastle/F\nc/E id: 7\n",
 	}
 	for name, text := range lists {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {

@@ -72,7 +72,7 @@ func (h *Hadoop) NodeStates(ctx context.Context) (map[Daemon]string, error) {
 	}
 	// Lost nodes are listed only when their state is asked for.
 	url := h.web(h.activeOf(resourceManager)) + "/ws/v1/cluster/nodes?states=NEW,RUNNING,UNHEALTHY,DECOMMISSIONED,LOST,REBOOTED"
-	if !h.lay.opts.Hadoop2 {
+	if h.lay.opts.Version != Hadoop2 {
 		url += ",DECOMMISSIONING,SHUTDOWN"
 	}
 	if err := getJSON(ctx, url, &answer); err != nil {

@@ -33,13 +33,10 @@ type searchRelease struct {
 	product, number, log4j string
 	arguments              string // of the constructor of Node
 	modular                bool   // the server is a Java module and loads its transport from a folder
-	newJava                bool   // it needs Java 21
+	newJava                bool   // it runs on the java in PATH, and not on Java 17
 	joins                  bool   // the node has the module for join fields
 	failureStore           bool   // data streams can have one
 }
-
-// java21Package is the build of conda-forge. Debian 12 has no Java 21.
-const java21Package = "openjdk=21.0.10"
 
 const withNetty = "env, List.of(org.elasticsearch.transport.Netty4Plugin.class), true"
 
@@ -66,19 +63,16 @@ func searchKit(ctx context.Context, cache string, version SearchVersion) (dir st
 	if !ok {
 		return "", nil, errors.New("unknown version")
 	}
-	j, err := findJVM(ctx, cache)
+	find := java17
+	if r.newJava {
+		find = findJVM
+	}
+	j, err := find(ctx, cache)
 	if err != nil {
 		return "", nil, err
 	}
 	java := j.java
-	if r.newJava {
-		home, err := condaFolder(ctx, cache, java21Package)
-		if err != nil {
-			return "", nil, err
-		}
-		java = filepath.Join(home, "bin", "java")
-	}
-	dir, err = cachedFolder(ctx, cache, string(version)+"-"+shortHash(r.pom()+r.source()), 3*fetchLimit, func(ctx context.Context, dir string) error {
+	dir, err = cachedFolder(ctx, cache, string(version)+"-"+shortHash(r.pom()+r.source()+j.build), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		if err := mavenJars(ctx, cache, j, r.pom(), dir); err != nil {
 			return err
 		}

@@ -69,7 +69,7 @@ func (j jvm) compile(ctx context.Context, dir, classPath, name, text string) err
 		return err
 	}
 	compiler := []string{j.java, "-XX:TieredStopAtLevel=1", "-m", "jdk.compiler/com.sun.tools.javac.Main"}
-	if j.isJava8 {
+	if j.release == 8 {
 		compiler = []string{filepath.Join(j.home, "bin", "javac"), "-J-XX:TieredStopAtLevel=1"}
 	}
 	_, err := commandOutput(ctx, dir, os.Environ(), append(compiler, "-proc:none", "-cp", classPath, "-d", dir, source)...)
@@ -90,7 +90,7 @@ func (s *SecureHadoop) bringUp(ctx context.Context, opts HadoopOptions, kit kit,
 	}
 	opts.CoreSite = withOverrides(secureCore(rpc, secret), opts.CoreSite)
 	opts.HDFSSite = withOverrides(secureHDFS(services, data), opts.HDFSSite)
-	if opts.Hadoop2 {
+	if opts.Version == Hadoop2 {
 		opts.HDFSSite["dfs.web.authentication.filter"] = "WebWithoutLogin"
 	}
 	opts.YarnSite = withOverrides(secureYARN(services), opts.YarnSite)

@@ -26,14 +26,8 @@ func refuseInShort(what string) error {
 	return fmt.Errorf("a short test may not use %s: move the test into a file with //go:build long", what)
 }
 
-// shortTools returns the programs that the short tests need. Any Java in PATH will do if Hadoop supports it.
-func shortTools(ctx context.Context) []tool {
-	tools := []tool{maven, mariadbd, mariadbClient, mariadbAdmin, postgresServer, postgresClient, krb5kdc, kdbUtil, kadmin, kinit, faketime}
-	if _, err := inspectJVM(ctx, tool{program: "java"}.find()); err != nil {
-		tools = append(tools, java17)
-	}
-	return tools
-}
+// shortTools are the programs of Debian that the short tests need.
+var shortTools = []tool{maven, mariadbd, mariadbClient, mariadbAdmin, postgresServer, postgresClient, krb5kdc, kdbUtil, kadmin, kinit, faketime}
 
 // PrepareShort installs the Debian packages and fetches the jars that the short tests need. It announces each step that is
 // necessary. Without root it returns an error with the command that installs all missing packages.
@@ -42,20 +36,19 @@ func PrepareShort(ctx context.Context, announce func(string)) error {
 	if err != nil {
 		return err
 	}
-	tools := shortTools(ctx)
-	if missing := missingPackages(tools); len(missing) > 0 {
-		announce(fmt.Sprintf("these Debian packages are missing: %v", missing))
-	}
-	if err := install(ctx, cache, tools...); err != nil {
-		return err
-	}
 	j, err := findJVM(ctx, cache)
 	if err != nil {
 		return err
 	}
-	if !isDir(cache + "/" + hadoopFolder()) {
+	if missing := missingPackages(shortTools); len(missing) > 0 {
+		announce(fmt.Sprintf("these Debian packages are missing: %v", missing))
+	}
+	if err := install(ctx, cache, shortTools...); err != nil {
+		return err
+	}
+	if !isDir(cache + "/" + hadoopFolder(hadoopPom)) {
 		announce("Maven fetches Hadoop's jars into " + cache)
 	}
-	_, err = hadoopJars(ctx, cache, j)
+	_, err = hadoopJars(ctx, cache, j, hadoopPom)
 	return err
 }

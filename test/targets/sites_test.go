@@ -89,8 +89,11 @@ type secureCluster struct {
 // newSecureCluster returns the cluster with a release of Hive. Hive 2.3 has Hadoop 2.7 without ACLs.
 func newSecureCluster(t *testing.T, version cluster.HiveVersion) *secureCluster {
 	hadoop := server(t, "YARN for Hive "+string(version), func(ctx context.Context) (*cluster.SecureHadoop, error) {
-		options := cluster.HadoopOptions{Hadoop2: version == cluster.Hive2, AMExpiry: 2 * rig.Timeout, NodeExpiry: rig.Timeout,
+		options := cluster.HadoopOptions{AMExpiry: 2 * rig.Timeout, NodeExpiry: rig.Timeout,
 			YarnSite: map[string]string{"yarn.log-aggregation-enable": "false"}}
+		if version == cluster.Hive2 {
+			options.Version = cluster.Hadoop2
+		}
 		return cluster.StartSecureHadoop(ctx, options, "authentication", "authentication")
 	})
 	hive := server(t, "Hive with Kerberos "+string(version), func(ctx context.Context) (*cluster.Hive, error) {

@@ -132,7 +132,10 @@ func startHadoopAndHive(ctx context.Context, s settings, running *state, atEnd f
 
 // startHadoop starts a Hadoop, optionally with Kerberos. Without Kerberos the second result is nil.
 func startHadoop(ctx context.Context, s settings) (*cluster.Hadoop, *cluster.SecureHadoop, error) {
-	opts := cluster.HadoopOptions{NodeManagers: s.nodes, MemoryEnforced: s.enforced, Hadoop2: s.old}
+	opts := cluster.HadoopOptions{NodeManagers: s.nodes, MemoryEnforced: s.enforced}
+	if s.old {
+		opts.Version = cluster.Hadoop2
+	}
 	if !s.secure {
 		h, err := cluster.StartHadoop(ctx, opts)
 		return h, nil, err

@@ -51,7 +51,7 @@ func useHDFS(t *testing.T, h *cluster.SecureHadoop, user shell) {
 // KDC, clients and servers permit only RC4.
 func TestHadoopWithRC4(t *testing.T) {
 	for _, opts := range onRC4 {
-		t.Run(fmt.Sprint("Hadoop 2: ", opts.Hadoop2), func(t *testing.T) {
+		t.Run(fmt.Sprint("Hadoop ", opts.Version), func(t *testing.T) {
 			opts.KDC = closed(cluster.StartKDCWith(t.Context(), cluster.KDCOptions{Enctypes: "rc4-hmac"}))(t)
 			h := startHadoop(t, opts)
 			user := shell{"KRB5_CONFIG=" + h.KDC.Conf, "KRB5CCNAME=" + t.TempDir() + "/cache"}

@@ -17,7 +17,7 @@ import (
 // The clusters of the tests.
 var (
 	onActiveDirectory = cluster.HadoopOptions{}
-	onRC4             = []cluster.HadoopOptions{{HDFSOnly: true}, {HDFSOnly: true, Hadoop2: true}}
+	onRC4             = []cluster.HadoopOptions{{HDFSOnly: true, Version: cluster.Hadoop35}, {HDFSOnly: true, Version: cluster.Hadoop2}}
 )
 
 func TestMain(m *testing.M) { os.Exit(cluster.RunIsolated(m.Run, append(onRC4, onActiveDirectory)...)) }

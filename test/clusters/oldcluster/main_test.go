@@ -69,7 +69,7 @@ func start() error {
 			return err
 		}
 	}
-	opts := cluster.HadoopOptions{Hadoop2: true, AMExpiry: rig.Timeout, NodeExpiry: rig.Timeout,
+	opts := cluster.HadoopOptions{Version: cluster.Hadoop2, AMExpiry: rig.Timeout, NodeExpiry: rig.Timeout,
 		HDFSSite: map[string]string{"dfs.encrypt.data.transfer.cipher.suites": "AES/CTR/NoPadding"}, // 3DES takes 30 s for the program
 		NodeSite: map[string]string{"yarn.nodemanager.admin-env": "HIVE_CONF_DIR=" + broken + ",HBASE_CONF_DIR=" + broken}}
 	if *simple {
