@@ -34,7 +34,11 @@ jobs:
         run: |
           git config --global --add safe.directory "$PWD"
           apt-get update
-          apt-get install --yes maven openjdk-17-jdk-headless
+          apt-get install --yes maven
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: actions/setup-python@v5
         with:
           python-version-file: .python-version

@@ -19,7 +19,7 @@ import (
 func (w *world) spark(statements ...string) (results [][]string) {
 	python, err := cluster.Python(w.t.Context(), "testdata/spark.txt")
 	must(w.t, err)
-	javaHome, err := cluster.JavaHome(w.t.Context())
+	javaHome, err := cluster.Java17Home(w.t.Context())
 	must(w.t, err)
 	script, err := filepath.Abs("testdata/spark.py")
 	must(w.t, err)

@@ -23,7 +23,7 @@ var (
 func (tb *table) flink(statements ...string) []string {
 	t := tb.t
 	t.Helper()
-	java, err := cluster.JavaProgram(t.Context(), flinkPom, "FlinkSQL", flinkSQL)
+	java, err := cluster.Java17Program(t.Context(), flinkPom, "FlinkSQL", flinkSQL)
 	must(t, err)
 	flags := []string{"-Djava.io.tmpdir=" + t.TempDir(), "--add-opens=java.base/java.util=ALL-UNNAMED", "--add-opens=java.base/java.lang=ALL-UNNAMED"}
 	catalog := []string{"CREATE CATALOG lake WITH ('type' = 'paimon', 'warehouse' = 'file://" + tb.warehouse + "')", "USE CATALOG lake"}

@@ -4,7 +4,6 @@ package paimon_test
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -13,13 +12,12 @@ import (
 )
 
 func TestEachOptionOfPaimonIsClassified(t *testing.T) {
-	newest, err := cluster.PaimonInHive(t.Context(), "options")
+	options, err := cluster.PaimonInHive(t.Context(), "options")
 	must(t, err)
-	older := newTable(t).java("options")
-	if len(newest) < 300 || len(older) < 200 {
-		t.Fatalf("Paimon lists only %d and %d options", len(newest), len(older))
+	if len(options) < 300 {
+		t.Fatalf("Paimon lists only %d options", len(options))
 	}
-	for _, option := range slices.Concat(newest, older) {
+	for _, option := range options {
 		name, byDefault, _ := strings.Cut(option, "=")
 		if !paimon.IsClassified(name) {
 			t.Errorf("%s has no limit, and is not listed as harmless", name)
@@ -35,7 +33,7 @@ func TestOptionsThatMayChangeRowsAreRefused(t *testing.T) {
 		"scan.primary-branch=fix": true, "chain-table.enabled=true": true, "scan.fallback-snapshot-branch=days": false, "scan.fallback-delta-branch=deltas": false,
 		"postpone.merge-on-read=true": false, "pk-clustering-override=true": true, "scan.of-a-later-release=true": true, "fields.v.map.storage-layout=shared": true} {
 		name, value, _ := strings.Cut(option, "=")
-		tb := pairs(t, fixed, `write [1,"a"]`, `write [1,"b"]`, fmt.Sprintf("set %q, %q", name, value))
+		tb := pairs(t, fixed, `write [1,"a"]`, `write [1,"b"]`, fmt.Sprintf("force %q, %q", name, value))
 		newTable(t).weft("copy", tb).Want(t, 2, "the option "+name)
 		if stopsWriter {
 			tb.weft("copy", plain, "--upsert").Want(t, 2, "the option "+name)

@@ -25,7 +25,7 @@ const (
 // paimonCases load a table of MySQL into a local warehouse, and then catch up with its binlog. Both programs have two threads,
 // and write 4 buckets of Parquet with zstd. weft diff checks each table afterwards.
 func paimonCases(ctx context.Context, p *place) ([]testCase, error) {
-	argv, err := cluster.JavaProgram(ctx, paimonPom, "PaimonPeer", paimonPeer)
+	argv, err := cluster.Java17Program(ctx, paimonPom, "PaimonPeer", paimonPeer)
 	if err != nil {
 		return nil, err
 	}

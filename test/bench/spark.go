@@ -17,7 +17,7 @@ var (
 )
 
 func installSpark(ctx context.Context) (javaTool, error) {
-	argv, err := cluster.JavaProgram(ctx, sparkPom, "SparkTables", sparkTables)
+	argv, err := cluster.Java17Program(ctx, sparkPom, "SparkTables", sparkTables)
 	if err != nil {
 		return javaTool{}, fmt.Errorf("install Spark: %w", err)
 	}
@@ -46,6 +46,8 @@ func (w *warehouse) sparkSettings() []string {
 		"spark.yarn.report.interval=200ms",
 		"spark.yarn.appMasterEnv.SPARK_LOCAL_IP=127.0.0.1",
 		"spark.executorEnv.SPARK_LOCAL_IP=127.0.0.1",
+		"spark.yarn.appMasterEnv.JAVA_HOME=" + w.spark.home(),
+		"spark.executorEnv.JAVA_HOME=" + w.spark.home(),
 		"spark.executor.instances=1",
 		"spark.executor.cores=" + strconv.Itoa(clusterSlots),
 		"spark.locality.wait=0",

@@ -38,7 +38,7 @@ public class PaimonJudge {
 
   PaimonJudge(String folder) {
     this.folder = new Path(folder);
-    schemas = new SchemaManager(LocalFileIO.create(), this.folder);
+    schemas = new FileSystemSchemaManager(LocalFileIO.create(), this.folder);
   }
 
   public static void main(String[] args) throws Exception {
@@ -70,6 +70,15 @@ public class PaimonJudge {
     return FileStoreTableFactory.create(LocalFileIO.create(), folder);
   }
 
+  /** Writes the next schema with an option, and leaves out the library's checks. */
+  void force(String option, String value) throws Exception {
+    TableSchema old = schemas.latest().orElseThrow();
+    var options = new HashMap<>(old.options());
+    options.put(option, value);
+    var next = new TableSchema(old.id() + 1, old.fields(), old.highestFieldId(), old.partitionKeys(), old.primaryKeys(), options, old.comment());
+    LocalFileIO.create().writeFile(new Path(folder, "schema/schema-" + next.id()), next.toString(), false);
+  }
+
   void run(String command, JsonNode args) throws Exception {
     String name = args.path(0).asText();
     switch (command) {
@@ -80,6 +89,7 @@ public class PaimonJudge {
       case "rename" -> schemas.commitChanges(SchemaChange.renameColumn(name, args.get(1).asText()));
       case "retype" -> schemas.commitChanges(SchemaChange.updateColumnType(name, DataTypeJsonParser.parseDataType(args.get(1))));
       case "set" -> schemas.commitChanges(SchemaChange.setOption(name, args.get(1).asText()));
+      case "force" -> force(name, args.get(1).asText());
       case "write" -> write(args, RowKind.INSERT);
       case "delete" -> write(args, RowKind.DELETE);
       case "compact" -> write(null, null);
@@ -112,7 +122,6 @@ public class PaimonJudge {
           output.addAll(read(table, null));
         }
       }
-      case "options" -> org.apache.paimon.CoreOptions.getOptions().forEach(o -> output.add(o.key() + "=" + (o.hasDefaultValue() ? o.defaultValue() : "")));
       case "check" -> checkFiles();
       case "filters" -> checkFilters();
       default -> throw new IllegalArgumentException(command);

@@ -83,9 +83,9 @@ func (j jvm) dump(ctx context.Context, classPath, lists, dir string) error {
 	if err := os.WriteFile(list, merged, 0o644); err != nil {
 		return err
 	}
-	// The archive does not store its own path, so its folder can be renamed later.
-	_, err = commandOutput(ctx, dir, os.Environ(), j.java, "-XX:+UseSerialGC", "-Xshare:dump", "-XX:SharedClassListFile="+list,
-		"-XX:SharedArchiveFile="+filepath.Join(dir, archiveFile), "-cp", classPath)
+	// The archive does not store its own path, so its folder can be renamed later. Without -Xmixed a dump only interprets.
+	_, err = commandOutput(ctx, dir, os.Environ(), j.java, "-XX:+UseSerialGC", "-Xmixed", "-XX:TieredStopAtLevel=1", "-Xshare:dump",
+		"-XX:SharedClassListFile="+list, "-XX:SharedArchiveFile="+filepath.Join(dir, archiveFile), "-cp", classPath)
 	if err != nil && ctx.Err() == nil {
 		return os.WriteFile(filepath.Join(dir, "failed"), []byte(err.Error()+"\n"), 0o644)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
@@ -46,6 +47,7 @@ func RunJava(ctx context.Context, artifact, source string, args ...string) (stri
 	if err != nil {
 		return "", err
 	}
-	argv := []string{j.java, "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dfile.encoding=UTF-8", "-Duser.timezone=UTC", "-cp", path, source}
-	return commandOutput(ctx, "", append(os.Environ(), "LC_ALL=C.UTF-8"), append(argv, args...)...)
+	argv := slices.Concat([]string{j.java, "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Duser.timezone=UTC"}, j.quietFlags(),
+		[]string{"-cp", path, source}, args)
+	return commandOutput(ctx, "", append(os.Environ(), "LC_ALL=C.UTF-8"), argv...)
 }

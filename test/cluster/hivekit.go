@@ -68,7 +68,7 @@ func prepareHive(ctx context.Context, cache string, version HiveVersion) (kit hi
 	if kit.classPath, err = classPath(folder); err != nil {
 		return kit, err
 	}
-	if kit.db, err = kit.derbyMetastore(ctx, cache, version); err != nil {
+	if kit.db, err = kit.derbyMetastore(ctx, cache, j, version); err != nil {
 		return kit, err
 	}
 	launcher, err := kit.jvm.cachedClass(ctx, cache, kit.classPath, "HiveServers", hiveServers)

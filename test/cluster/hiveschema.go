@@ -61,8 +61,8 @@ func unpackMetastoreScripts(ctx context.Context, cache string, j jvm, version Hi
 }
 
 // derbyMetastore returns the folder of a Derby database with the tables of the metastore. It makes that once.
-func (k hiveKit) derbyMetastore(ctx context.Context, cache string, version HiveVersion) (string, error) {
-	script, err := metastoreSchema(ctx, cache, k.jvm, version, "derby")
+func (k hiveKit) derbyMetastore(ctx context.Context, cache string, forMaven jvm, version HiveVersion) (string, error) {
+	script, err := metastoreSchema(ctx, cache, forMaven, version, "derby")
 	if err != nil {
 		return "", err
 	}

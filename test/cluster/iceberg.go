@@ -51,7 +51,7 @@ func StartIceberg(ctx context.Context) (_ *Iceberg, err error) {
 		return nil, err
 	}
 	c := &Iceberg{URL: "http://" + addr(port), box: box}
-	java, err := c.java(ctx, icebergPom, "IcebergCatalog", icebergCatalog)
+	java, err := c.java(ctx, findJVM, icebergPom, "IcebergCatalog", icebergCatalog)
 	if err != nil {
 		return nil, err
 	}
@@ -68,11 +68,11 @@ func icebergEnv() []string {
 	return []string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC", "SPARK_LOCAL_IP=127.0.0.1"}
 }
 
-func (c *Iceberg) java(ctx context.Context, pom, class, source string) ([]string, error) {
+func (c *Iceberg) java(ctx context.Context, find javaFinder, pom, class, source string) ([]string, error) {
 	own := []string{"-Djava.io.tmpdir=" + c.box.path("tmp"), "-Dio.netty.tryReflectionSetAccessible=true",
 		"--add-opens=java.base/sun.nio.ch=ALL-UNNAMED", "--add-opens=java.base/java.lang.invoke=ALL-UNNAMED",
 		"--add-opens=java.base/sun.util.calendar=ALL-UNNAMED"}
-	return javaProgram(ctx, findJVM, pom, class, source, slices.Concat(quickStartFlags(), hiveOpens(), own)...)
+	return javaProgram(ctx, find, pom, class, source, slices.Concat(quickStartFlags(), hiveOpens(), own)...)
 }
 
 // Rows lets the Java library read a table: database.table, or the location of a metadata file on HDFS or the local disk.
@@ -128,7 +128,7 @@ func (c *Iceberg) Script(ctx context.Context, table, script string) (output []st
 
 // Spark runs statements in one new session. It returns the rows of each SELECT, with "|" between the values.
 func (c *Iceberg) Spark(ctx context.Context, statements ...string) (rows []string, _ error) {
-	java, err := c.java(ctx, sparkPom, "SparkStatements", sparkStatements)
+	java, err := c.java(ctx, java17, sparkPom, "SparkStatements", sparkStatements) // Iceberg has no module for a Spark that runs on Java 25
 	if err != nil {
 		return nil, err
 	}

@@ -41,6 +41,14 @@ func quickStartFlags() []string {
 		"-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"}
 }
 
+// quietFlags returns the flags that keep the JVM's warnings about old libraries out of the output of a program.
+func (j jvm) quietFlags() []string {
+	if j.release < minJava {
+		return nil
+	}
+	return []string{"--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"}
+}
+
 var javaVersion = regexp.MustCompile(`version "(?:1\.)?(\d+)`)
 
 // Java17Home returns the JAVA_HOME for a program that cannot run on the java in PATH.

@@ -41,7 +41,8 @@ func javaProgram(ctx context.Context, find javaFinder, pom, class, source string
 		return nil, err
 	}
 	classes, err := j.cachedClass(ctx, cache, jars, class, source)
-	return slices.Concat([]string{j.java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx1g"}, flags, []string{"-cp", classes + ":" + jars, class}), err
+	return slices.Concat([]string{j.java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx1g"}, j.quietFlags(), flags,
+		[]string{"-cp", classes + ":" + jars, class}), err
 }
 
 // pomJars fetches the jars of a pom once, and returns their folder in the cache.

@@ -72,7 +72,7 @@ func prepareOozie(ctx context.Context, cache string, j jvm) (string, error) {
 }
 
 func (o *Oozie) bringUp(ctx context.Context, h *SecureHadoop) error {
-	j, err := java17(ctx, o.box.cache) // Oozie is retired, and its libraries cannot read the classes of a newer Java
+	j, err := java17(ctx, o.box.cache) // the launcher sets a security manager, which Java 24 has removed
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ func (o *Oozie) bringUp(ctx context.Context, h *SecureHadoop) error {
 	if err := h.WriteFile(ctx, shareLib+"/lib_20260101000000/oozie/launcher.jar", launcher); err != nil {
 		return err
 	}
-	if err := o.configure(ctx, h, dir+"/jars/*"); err != nil {
+	if err := o.configure(ctx, h, j, dir+"/jars/*"); err != nil {
 		return err
 	}
 	argv := slices.Concat(j.serverArgv(o.box.dir, 512), h.kit.flags, []string{"--add-opens", "java.base/java.net=ALL-UNNAMED",
@@ -115,8 +115,8 @@ func (o *Oozie) bringUp(ctx context.Context, h *SecureHadoop) error {
 	})
 }
 
-// configure writes the files of Hadoop and of Oozie into one folder. jars is the class path of launchers.
-func (o *Oozie) configure(ctx context.Context, h *SecureHadoop, jars string) error {
+// configure writes the files of Hadoop and of Oozie into one folder. Launchers run on j, with the class path jars.
+func (o *Oozie) configure(ctx context.Context, h *SecureHadoop, j jvm, jars string) error {
 	port, err := o.box.ports.take()
 	if err != nil {
 		return err
@@ -128,7 +128,7 @@ func (o *Oozie) configure(ctx context.Context, h *SecureHadoop, jars string) err
 	}
 	hadoop, conf := h.lay.confDirs()["client"], o.box.path("conf")
 	hadoop.yarn = hadoop.yarn.with(props{"yarn.application.classpath": jars + "," + conf, "mapreduce.application.classpath": jars,
-		"oozie.launcher.javaopts": "-Xmx256m " + strings.Join(append(quickStartFlags(), h.kit.flags...), " ")})
+		"oozie.launcher.env": "JAVA_HOME=" + j.home, "oozie.launcher.javaopts": "-Xmx256m " + strings.Join(append(quickStartFlags(), h.kit.flags...), " ")})
 	if h.KMS != nil { // Oozie passes the site files on to its actions, but not ssl-client.xml
 		hadoop.core["ssl.client.truststore.location"] = h.KMS.Truststore
 	}

@@ -68,7 +68,7 @@ func StartPaimon(ctx context.Context) (_ *Paimon, err error) {
 //
 //	create {"id":"BIGINT"}, {"primary-key":"id"}   the columns and the options
 //	add "name", "INT"                              also drop "name", rename "name", "other", and retype "name", "BIGINT"
-//	set "option", "value"
+//	set "option", "value"                          force also sets an option that does not fit the table
 //	write [1,"a"], [2,"b"]                         commits rows; delete takes whole rows too
 //	compact                                        compacts each bucket fully
 //	stream [1,"a"]                                 commits rows by a writer that stays open; stream-compaction lets it compact
@@ -81,7 +81,6 @@ func StartPaimon(ctx context.Context) (_ *Paimon, err error) {
 //	read                                           prints each row as a JSON object; nothing for a missing table
 //	read "scan.tag-name", "name"                   does so with an option, or with "branch"
 //	schema, snapshots, files                       print the schema, each id and kind, or each bucket and level
-//	options                                        prints each option of the library as name=default
 //	check                                          fails unless each key is in its partition and bucket, and in order
 //	filters                                        fails unless a filter for each value finds its row
 func (p *Paimon) Script(ctx context.Context, folder string, commands ...string) (output []string, _ error) {
@@ -105,7 +104,7 @@ func (p *Paimon) Script(ctx context.Context, folder string, commands ...string) 
 // Close ends the process.
 func (p *Paimon) Close() error { return p.box.close() }
 
-// PaimonInHive asks the connector of the newest Paimon for Hive 3 one question, and returns the lines of its answer:
+// PaimonInHive asks the connector of Paimon for Hive 3 one question, and returns the lines of its answer:
 //
 //	options                       each option of Paimon as name=default
 //	serde FOLDER NAMES TYPES...   for each list of types, "accepted" or why the SerDe refuses it as the entry of that table

@@ -45,6 +45,7 @@ func readReleases(t *testing.T) []release {
 		{version: "2.3.9", artifact: "hive-metastore", libthrift: "0.9.3"},
 		{version: "3.1.3", artifact: "hive-standalone-metastore", libthrift: "0.9.3"},
 		{version: "4.0.1", artifact: "hive-standalone-metastore-common", libthrift: "0.16.0"},
+		{version: "4.2.1", artifact: "hive-standalone-metastore-common", libthrift: "0.16.0"},
 	}
 	for i, r := range releases {
 		pom := fmt.Sprintf("<project><modelVersion>4.0.0</modelVersion><groupId>weft.test</groupId><artifactId>thrift-classes</artifactId>"+

@@ -38,7 +38,7 @@ func TestHiveServerOnYARN(t *testing.T) {
 	}
 
 	report := run("doctor", "--container", "-D", "hive.jdbcUrl="+web)
-	for _, line := range []string{"metastore " + h.MetastoreURI() + ": Hive ", "HiveServer2 " + h.Servers["spnego-tls"] + ": Hive 4.0.1"} {
+	for _, line := range []string{"metastore " + h.MetastoreURI() + ": Hive ", "HiveServer2 " + h.Servers["spnego-tls"] + ": Hive " + string(cluster.Hive4)} {
 		if strings.Count(report, line) != 2 {
 			t.Errorf("this machine and the node do not both have %q:\n%s", line, report)
 		}

@@ -21,7 +21,7 @@ var charsetsSource string
 
 // Under each name that both know, weft writes a character as Java does or refuses it, and reads Java's bytes.
 func TestCharsetsAreThoseOfJava(t *testing.T) {
-	argv, err := cluster.JavaProgram(t.Context(), strings.ReplaceAll(hivePom, "${hive.version}", string(cluster.Hive4)), "Charsets", charsetsSource)
+	argv, err := withHive(t.Context(), cluster.Hive4, "Charsets", charsetsSource)
 	must(t, err)
 	out, err := exec.CommandContext(t.Context(), argv[0], argv[1:]...).Output()
 	must(t, err)

@@ -67,16 +67,16 @@ func Hive(ctx context.Context, version cluster.HiveVersion) ([]string, error) {
 	return withHive(ctx, version, "HivePeer", hiveSource)
 }
 
-// withHive returns the command of a Java program. The releases before Hive 4 get Java 8, and those before 3 Hadoop 2.7.
+// withHive returns the command of a Java program. Hive 3 gets Java 8 and Hadoop 3.3, and older releases Hadoop 2.7.
 func withHive(ctx context.Context, version cluster.HiveVersion, class, source string) ([]string, error) {
-	program, pom := cluster.JavaProgram, hivePom
+	program, pom, hadoop := cluster.JavaProgram, hivePom, "3.5.0"
 	if version < cluster.Hive4 {
-		program = cluster.Java8Program
+		program, hadoop = cluster.Java8Program, "3.3.6"
 	}
 	if version < cluster.Hive3 {
 		pom = oldHivePom
 	}
-	return program(ctx, strings.ReplaceAll(pom, "${hive.version}", string(version)), class, source)
+	return program(ctx, strings.NewReplacer("${hive.version}", string(version), "${hadoop.version}", hadoop).Replace(pom), class, source)
 }
 
 // PyArrow returns the command of the peer that has pyarrow. It writes a file into dir.

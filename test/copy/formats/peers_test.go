@@ -62,7 +62,7 @@ func TestPeers(t *testing.T) {
 	t.Run("spark", func(t *testing.T) {
 		python, err := cluster.Python(t.Context(), sparkPackages)
 		must(t, err)
-		javaHome, err := cluster.JavaHome(t.Context())
+		javaHome, err := cluster.Java17Home(t.Context())
 		must(t, err)
 		exchangeFiles(t, []string{"env", "JAVA_HOME=" + javaHome, "PYSPARK_PYTHON=" + python, python, "-c", pythonSource, "spark"}, "UTC", sparkExchanges())
 	})
