@@ -11,12 +11,12 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// Hive 4 with hadoop-aws reads on MinIO what weft has written, and the other way round.
+// Hive 4.0 with hadoop-aws reads on MinIO what weft has written, and the other way round.
 func TestTablesOnAnObjectStore(t *testing.T) {
 	b := shared.Bucket(t, cluster.MinIO)
 	site := b.Store.HadoopConfig()
 	site["fs.s3a.aws.credentials.provider"], site["fs.s3a.fast.upload.buffer"] = "org.apache.hadoop.fs.s3a.SimpleAWSCredentialsProvider", "array"
-	h, err := cluster.StartHive(t.Context(), cluster.HiveOptions{S3A: true, CoreSite: site})
+	h, err := cluster.StartHive(t.Context(), cluster.HiveOptions{Version: cluster.Hive40, S3A: true, CoreSite: site})
 	must(t, err)
 	defer h.Close()
 	inBucket := func(name string, test func(*testing.T, *world)) {

@@ -32,7 +32,7 @@ type HiveOptions struct {
 	DefaultFS string
 	// CoreSite has more properties for core-site.xml, unless Secure is set.
 	CoreSite map[string]string
-	// S3A lets Hive 4 use locations with s3a://. CoreSite must name the endpoint and the keys.
+	// S3A lets Hive40 use locations with s3a://. CoreSite must name the endpoint and the keys.
 	S3A bool
 	// MariaDB, if not nil, holds the tables of the metastore in a new schema, as on real sites. Otherwise Derby does. Hive 1
 	// and 2 have only Derby.

@@ -5,7 +5,7 @@
   <artifactId>s3a</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-  <!-- The versions fit the Hadoop of hive4.xml. Three modules of the SDK replace its bundle of 300 MB. -->
+  <!-- The versions fit the Hadoop of hive40.xml. Three modules of the SDK replace its bundle of 300 MB. -->
   <properties><hadoop.version>3.3.6</hadoop.version><sdk.version>1.12.367</sdk.version></properties>
   <dependencies>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-aws</artifactId><version>${hadoop.version}</version>
