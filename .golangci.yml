@@ -30,9 +30,6 @@ linters:
       # Hive writes this encoding, and old readers know no other.
       - text: format\.PlainDictionary is deprecated
         linters: [staticcheck]
-      # These methods have only a notice of deprecation.
-      - path: internal/sql/sqlread/deprecated\.go
-        linters: [revive]
       # One comment may explain several names.
       - text: should be of the form|should have its own declaration
         linters: [revive]

@@ -5,7 +5,7 @@ import "context"
 // Delivery says how the rows of a run reach its target. A writer declares it in TargetInfo, for the settings that it has.
 // The engine takes its rules for retries, overlapping runs and clean-ups from it, so a wrong answer can double rows.
 //
-// A writer that leaves Visible empty declares nothing, and TargetInfoOf derives its Delivery from the other fields.
+// The engine refuses a TargetDescriber that leaves Visible empty.
 // TargetInfo.Removal says which old rows Empties is about. IsAtomic needs VisibleAtCommit, CommitsUpsert needs
 // RepeatMerges, and MovesFiles needs TargetInfo.CheckCommit. Ledger describes the place of the LedgerKeeper.
 type Delivery struct {

@@ -99,14 +99,10 @@ type TargetInfo struct {
 	// Guarantee returns the level that the settings reach, and why, in a sentence for people. Without it a Committer
 	// has ExactlyOnce, and any other writer AtLeastOnce.
 	Guarantee func() (level Guarantee, why string)
-	// Delivery says when rows become visible, when old ones are removed, and what a repeated row does.
+	// Delivery says when rows become visible, when old ones are removed, and what a repeated row does. It is required.
 	Delivery Delivery
 	// Losses has the settings of this job with which the target may lose rows that it has accepted.
 	Losses []Loss
-	// WritesAtOnce says that rows may reach the target before the commit of the run.
-	//
-	// Deprecated: Use Delivery.
-	WritesAtOnce bool
 	// IrreversibleRows describes the rows that stay after a failed run, and that a restart would duplicate.
 	IrreversibleRows string
 	// KeepsOrder says that the output has the order of the splits, as a single file does. No split is then divided.
@@ -221,36 +217,23 @@ type Dataset struct {
 }
 
 // SourceInfoOf describes any reader. It looks through wrappers, as As does.
-func SourceInfoOf(reader any) (info SourceInfo) {
-	if d, ok := reader.(SourceDescriber); ok {
-		info = d.SourceInfo()
-	} else if inner := unwrap(reader); inner != nil {
-		info = SourceInfoOf(inner)
+func SourceInfoOf(reader any) SourceInfo {
+	if d, ok := As[SourceDescriber](reader); ok {
+		return d.SourceInfo()
 	}
-	info.adaptDeprecated(reader)
-	return info
+	return SourceInfo{}
 }
 
-// TargetInfoOf describes any writer. It looks through wrappers, as As does.
-func TargetInfoOf(writer any) (info TargetInfo) {
-	info = declaredInfo(writer)
-	if info.Delivery.Visible == "" {
-		info.Delivery = info.deriveDelivery(writer)
-	} else if info.Delivery.IsDirect() {
-		info.WritesAtOnce = true
+// TargetInfoOf describes any writer. It looks through wrappers, as As does. If the writer is no TargetDescriber, its rows
+// count as visible at the commit if it is a Committer, and otherwise at once.
+func TargetInfoOf(writer any) TargetInfo {
+	if d, ok := As[TargetDescriber](writer); ok {
+		return d.TargetInfo()
 	}
-	return info
-}
-
-// declaredInfo returns what a writer and its wrappers say themselves.
-func declaredInfo(writer any) (info TargetInfo) {
-	if d, ok := writer.(TargetDescriber); ok {
-		info = d.TargetInfo()
-	} else if inner := unwrap(writer); inner != nil {
-		info = declaredInfo(inner)
+	if _, hasCommit := As[Committer](writer); hasCommit {
+		return TargetInfo{Delivery: Delivery{Visible: VisibleAtCommit}}
 	}
-	info.adaptDeprecated(writer)
-	return info
+	return TargetInfo{Delivery: Delivery{Visible: VisibleAtWrite}}
 }
 
 // ResourcesOf returns the resources of any reader or writer.

@@ -380,7 +380,9 @@ type bulkWriter struct {
 	sizes map[int]int
 }
 
-func (w *bulkWriter) WantsLargeBatches() bool { return w.wants }
+func (w *bulkWriter) TargetInfo() plugins.TargetInfo {
+	return plugins.TargetInfo{WantsLargeBatches: w.wants}
+}
 
 func (w *bulkWriter) Write(ctx context.Context, b *plugins.Batch) error {
 	w.sizes[b.Rows]++

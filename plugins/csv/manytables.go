@@ -18,7 +18,7 @@ type tableSource struct{ find fsys.Find }
 
 // List implements plugins.TableSource.
 func (s tableSource) List(ctx context.Context, config plugins.Config, setup plugins.Setup, schema string) ([]plugins.Table, error) {
-	c := config.(*Config)
+	c := config.(*csvreader.Config)
 	if c.NamesWorkbook() {
 		return s.listSheets(ctx, c, setup)
 	}
@@ -42,7 +42,7 @@ func (s tableSource) List(ctx context.Context, config plugins.Config, setup plug
 
 // Select implements plugins.TableSource.
 func (tableSource) Select(config plugins.Config, tables []plugins.Table) (plugins.Edits, error) {
-	c := config.(*Config)
+	c := config.(*csvreader.Config)
 	if c.NamesWorkbook() && len(tables) > 1 {
 		return nil, filesource.Fatal(plugins.ReasonConfig, "", remedy.JobHint("copy one after the other, with %s and %s", remedy.Reader("sheet", ""), remedy.Append),
 			errors.New("the sheets of a workbook cannot be merged"))
@@ -58,7 +58,7 @@ func (tableSource) Select(config plugins.Config, tables []plugins.Table) (plugin
 }
 
 // listSheets lists the tables of a workbook.
-func (s tableSource) listSheets(ctx context.Context, c *Config, setup plugins.Setup) ([]plugins.Table, error) {
+func (s tableSource) listSheets(ctx context.Context, c *csvreader.Config, setup plugins.Setup) ([]plugins.Table, error) {
 	if c.Sheet != "" {
 		return nil, filesource.Fatal(plugins.ReasonConfig, "", remedy.JobHint("remove %s", remedy.Reader("sheet", "")),
 			errors.New("the job names one sheet, and also selects sheets as tables"))

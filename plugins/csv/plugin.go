@@ -25,7 +25,7 @@ func Plugin(find fsys.Find) plugins.Plugin {
 		NewReaderConfig: func() plugins.Config { return csvreader.NewConfig(true) },
 		Source:          tableSource{find},
 		NewReader: func(c plugins.Config, s plugins.Setup) (plugins.Reader, error) {
-			config, ok := c.(*Config)
+			config, ok := c.(*csvreader.Config)
 			if !ok {
 				return nil, fmt.Errorf("make csv reader: config is a %T", c)
 			}

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/files/csvreader"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
@@ -29,7 +30,7 @@ func TestPlugins(t *testing.T) {
 			continue
 		}
 		config := p.NewReaderConfig()
-		if got := config.(*Config).NullFormat; got != null {
+		if got := config.(*csvreader.Config).NullFormat; got != null {
 			t.Errorf("%s: NULL is %q, want %q", name, got, null)
 		}
 		if _, err := p.NewReader(config, plugins.Setup{}); err != nil {

@@ -216,13 +216,3 @@ var _ syncconfig.Config = (*WriterConfig)(nil)
 
 // SyncSettings implements syncconfig.Config.
 func (c *WriterConfig) SyncSettings() syncconfig.Settings { return c.Sync }
-
-// RecentSettings returns the settings of a sync; none in another mode.
-//
-// Deprecated: Use SyncSettings.
-func (c *WriterConfig) RecentSettings() rowsync.RecentSettings {
-	if !c.syncs() {
-		return rowsync.RecentSettings{}
-	}
-	return c.Sync
-}

@@ -46,13 +46,11 @@ func writerAnswers(ctx context.Context, s *Writer) error {
 			return nil // it keeps no rows
 		}
 		namesTable := slices.ContainsFunc(plugins.ResourcesOf(r.control), func(r plugins.Resource) bool { return r.Table != "" })
-		//nolint:staticcheck // a plugin of 0.7.0 has only this answer
-		saysDirect := info.WritesAtOnce
 		return errors.Join(checkDelivery(s, r.control), requireAnswers(s.NotApplicable,
 			answer{"Resources", namesTable || info.Folder != nil || info.DeletedStore != nil, "a job may overwrite its own source"},
 			answer{"Target", info.Target.Name != "" || info.Folder != nil, "incremental jobs into two targets share one position"},
 			answer{"Guarantee", info.Guarantee != nil, "the plan may promise too much"},
-			answer{"WritesAtOnce", saysDirect || staged(s), "a job may read its own output"},
+			answer{"Delivery", info.Delivery.IsDirect() || staged(s), "a job may read its own output"},
 			answer{"IrreversibleRows", info.IrreversibleRows != "" || info.Delivery.WritesByKey() || staged(s), "a restart doubles rows"},
 			answer{"FindRows", info.FindRows != nil, "a copy cannot tell that its target has rows"},
 			answer{"Audit", info.Audit != nil, "a resumed run misses output that was deleted"},
@@ -70,7 +68,7 @@ func checkDelivery(s *Writer, w plugins.Writer) error {
 	_, keepsLedger := plugins.As[plugins.LedgerKeeper](w)
 	switch d := info.Delivery; {
 	case d.Visible == "":
-		return nil
+		return errors.New("the TargetInfo has no Delivery, so the engine refuses the writer")
 	case d.IsDirect() == staged(s), d.Visible == plugins.VisibleAtSeal && s.VisibleAtWrite:
 		return fmt.Errorf("the writer declares that rows are visible %s, but the suite has VisibleAtWrite %t and VisibleAtSeal %t", d.Visible, s.VisibleAtWrite, s.VisibleAtSeal)
 	case d.Repeat == "":

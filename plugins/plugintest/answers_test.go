@@ -11,7 +11,7 @@ func TestMissingAnswersNeedAReason(t *testing.T) {
 		t.Errorf("a reader without SourceInfo: %v", err)
 	}
 	writer.VisibleAtSeal, writer.LaterSettings, writer.NotApplicable = true, nil, map[string]string{}
-	for _, name := range []string{"Resources", "Target", "Guarantee", "WritesAtOnce", "IrreversibleRows", "FindRows", "Audit", "LaterSettings"} {
+	for _, name := range []string{"Resources", "Target", "Guarantee", "Delivery", "IrreversibleRows", "FindRows", "Audit", "LaterSettings"} {
 		if err := bounded(writer, writerAnswers); err == nil || !strings.Contains(err.Error(), name+" is missing") {
 			t.Errorf("a writer without %s: %v", name, err)
 		}

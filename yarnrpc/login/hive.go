@@ -29,11 +29,6 @@ type Hive struct {
 	name, tokens      string // what messages call the service, and the service of its tokens
 }
 
-// Metastore is an earlier name.
-//
-// Deprecated: Use Hive.
-type Metastore = Hive
-
 // Metastore returns the login for a Hive metastore with these addresses.
 func (i *Identity) Metastore(conf *hadoopconf.Conf, addresses []string) (*Hive, error) {
 	qops, err := protection(conf)

@@ -1,5 +1,5 @@
-// Package orc reads and writes ORC files, the columnar format of Apache Hive. It needs
-// no other package of weft, so that other programs can use it.
+// Package orc reads and writes ORC files, the columnar format of Apache Hive. Package orcfile
+// converts between its vectors and weft's batches.
 //
 // Rows move as columns: a [Vector] holds the values of one column, and nothing is allocated
 // for a single value.

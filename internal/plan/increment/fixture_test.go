@@ -77,25 +77,23 @@ type fakeWriter struct {
 	*settings
 }
 
-func (fakeWriter) Close() error                                       { return nil }
-func (fakeWriter) CountRemoved(context.Context, int64) (int64, error) { return -1, nil }
+func (fakeWriter) Close() error { return nil }
 
-func (w fakeWriter) Removes() plugins.Removal {
+func (w fakeWriter) TargetInfo() plugins.TargetInfo {
+	info := plugins.TargetInfo{Delivery: plugins.Delivery{Visible: plugins.VisibleAtWrite},
+		CountRemoved: func(context.Context, int64) (int64, error) { return -1, nil }}
 	if w.Empties {
-		return plugins.Removal{Extent: plugins.RemovesAll, Key: "empties"}
+		info.Removal = plugins.Removal{Extent: plugins.RemovesAll, Key: "empties"}
 	}
-	return plugins.Removal{}
+	if !strings.Contains(w.Target, "://") {
+		info.Target.Name = w.Target
+		return info
+	}
+	info.Folder = func(context.Context) (string, error) { return w.Target + "/", nil }
+	info.CheckCommit = func(context.Context, []plugins.Op) error { return nil }
+	info.Delivery.MovesFiles = true
+	return info
 }
-
-type tableWriter struct{ fakeWriter }
-
-func (w tableWriter) WritesTo() plugins.Target { return plugins.Target{Name: w.Target} }
-
-type folderWriter struct{ fakeWriter }
-
-func (w folderWriter) Place(context.Context) (string, error) { return w.Target + "/", nil }
-
-func (folderWriter) Foresee(context.Context, []plugins.Op) error { return nil }
 
 func fakePlugin(name string) plugins.Plugin {
 	newConfig := func() plugins.Config { return &settings{} }
@@ -104,11 +102,7 @@ func fakePlugin(name string) plugins.Plugin {
 			return fakeReader{settings: c.(*settings)}, nil
 		},
 		NewWriter: func(c plugins.Config, _ plugins.Setup) (plugins.Writer, error) {
-			w := fakeWriter{settings: c.(*settings)}
-			if strings.Contains(w.Target, "://") {
-				return folderWriter{w}, nil
-			}
-			return tableWriter{w}, nil
+			return fakeWriter{settings: c.(*settings)}, nil
 		}}
 }
 

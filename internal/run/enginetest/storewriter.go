@@ -117,11 +117,12 @@ func (w *storeWriter) TargetInfo() plugins.TargetInfo {
 	if w.hasKey() {
 		sync.Table.Key = []int{slices.Index(w.columns, KeyColumn)}
 	}
+	delivery := plugins.Delivery{Visible: plugins.VisibleAtWrite, ChecksKeys: true}
 	if w.store.Kind == Transactional {
 		sync.WithoutKey, sync.IsAtomic = plugins.SyncReplace, true
+		delivery = plugins.Delivery{Visible: plugins.VisibleAtCommit}
 	}
-	//nolint:staticcheck // the engine must also derive the delivery of a plugin of 0.7.0
-	return plugins.TargetInfo{Target: plugins.Target{Name: w.table}, WritesAtOnce: !sync.IsAtomic, Sync: sync, SchemaChanges: w.changes,
+	return plugins.TargetInfo{Target: plugins.Target{Name: w.table}, Delivery: delivery, Sync: sync, SchemaChanges: w.changes,
 		Removal: plugins.Removal{Extent: plugins.RemovesAll, Key: "mode"},
 		FindRows: func(ctx context.Context) (string, error) {
 			if c, err := w.read(ctx, "store count"); err != nil || len(c.rows(w.table)) == 0 {

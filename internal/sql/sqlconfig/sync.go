@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
-	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/syncconfig"
 )
@@ -43,13 +42,3 @@ func (c *Config) NamedSchemaChange() string {
 
 // SyncSettings implements syncconfig.Config.
 func (c *Config) SyncSettings() syncconfig.Settings { return c.Sync }
-
-// RecentSettings returns the settings of a sync; none in another mode.
-//
-// Deprecated: Use SyncSettings.
-func (c *Config) RecentSettings() rowsync.RecentSettings {
-	if !c.Syncs() {
-		return rowsync.RecentSettings{}
-	}
-	return c.Sync
-}

@@ -130,8 +130,8 @@ func (r *Reader) Bounds(split plugins.Split) (names []string) {
 	return names
 }
 
-// SourceName is plugins.SourceInfo.Name: the only table, as the job writes it.
-func (r *Reader) SourceName() string {
+// sourceName is plugins.SourceInfo.Name: the only table, as the job writes it.
+func (r *Reader) sourceName() string {
 	tables := r.Job.Table
 	if len(tables) != 1 && len(r.Job.Connection) == 1 {
 		tables = r.Job.Connection[0].Table
@@ -144,7 +144,7 @@ func (r *Reader) SourceName() string {
 
 // SourceInfo implements plugins.SourceDescriber.
 func (r *Reader) SourceInfo() plugins.SourceInfo {
-	return plugins.SourceInfo{Name: r.SourceName(), Layouts: r.columnLayouts,
+	return plugins.SourceInfo{Name: r.sourceName(), Layouts: r.columnLayouts,
 		Resources: r.resources, Queried: r.queried(), Schema: r.schemaOf, Table: r.TableOf,
 		Key: r.Key, Bounds: r.Bounds, Explain: r.Explain}
 }

@@ -201,7 +201,7 @@ func TestSourceName(t *testing.T) {
 		if c.connected != nil {
 			config.Connection = []sqlconn.Connection{{Table: c.connected}}
 		}
-		if got := (&Reader{Job: Job{Config: config}}).SourceName(); got != c.want {
+		if got := (&Reader{Job: Job{Config: config}}).sourceName(); got != c.want {
 			t.Errorf("%v, %v: %q, want %q", c.tables, c.connected, got, c.want)
 		}
 	}

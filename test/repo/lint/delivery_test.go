@@ -32,19 +32,14 @@ func TestEngineAsksTheDeclaredDelivery(t *testing.T) {
 	}
 }
 
-// guessesOfDelivery finds each use of WritesAtOnce, and each comparison of a field that is only a message or a function.
+// guessesOfDelivery finds each comparison of a field that is only a message or a function.
 func guessesOfDelivery(file ast.Node) (found []ast.Node) {
 	isField := func(e ast.Expr, names ...string) bool {
 		selector, isSelector := e.(*ast.SelectorExpr)
 		return isSelector && slices.Contains(names, selector.Sel.Name)
 	}
 	ast.Inspect(file, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.SelectorExpr:
-			if isField(n, "WritesAtOnce") {
-				found = append(found, n)
-			}
-		case *ast.BinaryExpr:
+		if n, isBinary := n.(*ast.BinaryExpr); isBinary {
 			isComparison := n.Op == token.EQL || n.Op == token.NEQ
 			if isComparison && (isField(n.X, "IrreversibleRows", "CheckCommit", "DuplicateRows") || isField(n.Y, "EffectivelyOnce")) {
 				found = append(found, n)
@@ -89,7 +84,7 @@ func usesOfNames(file ast.Node, names []string) (found []ast.Node) {
 }
 
 func TestRulesOfDeliveryFindTheirFaults(t *testing.T) {
-	for _, code := range []string{`info.WritesAtOnce`, `info.IrreversibleRows != ""`, `info.CheckCommit == nil`, `level == plugins.EffectivelyOnce`,
+	for _, code := range []string{`info.IrreversibleRows != ""`, `info.CheckCommit == nil`, `level == plugins.EffectivelyOnce`,
 		`s.Plugin == "hive"`, `[]string{"mysql", "other"}`, `settingsOf(spec.Writer, "hive")`, `map[string]bool{"hive": true}`,
 		`func() { const system = "mysql" }`} {
 		e, err := parser.ParseExpr(code)
