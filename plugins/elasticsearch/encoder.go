@@ -3,6 +3,7 @@ package elasticsearch
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"fmt"
 	"hash/crc32"
 	"slices"
@@ -127,6 +128,15 @@ func (e *encoder) refuse(column int, code plugins.RowCode, format string, args .
 	e.refused.Add(plugins.RowError{Index: e.row, Column: e.fields[column].Name, Code: code, Cause: fmt.Sprintf(format, args...)})
 }
 
+// appendQuoted appends a text of the row as a JSON string. It refuses bytes that are no UTF-8, which would be replaced.
+func (e *encoder) appendQuoted(dst []byte, column int, text []byte) []byte {
+	dst, err := jsontext.AppendQuote(dst, text)
+	if err != nil {
+		e.refuse(column, plugins.RowConversion, "the text is not UTF-8")
+	}
+	return dst
+}
+
 // appendRow appends the lines of a row. If it refuses the row, it appends nothing.
 func (e *encoder) appendRow(dst []byte, b *plugins.Batch, row int) []byte {
 	e.batch, e.row, e.idHash = b, row, uint32(row)
@@ -155,17 +165,18 @@ func (e *encoder) appendAction(dst []byte) []byte {
 		dst = append(n.append(append(dst, `"_id":"`...), n.next), `",`...)
 	}
 	if len(e.id) > 0 {
-		switch column, null := e.joinKey(e.id, e.config.IDDelimiter); {
+		column, null := e.joinKey(e.id, e.config.IDDelimiter)
+		switch {
 		case null:
 			e.refuse(column, plugins.RowNull, "NULL cannot be part of a document id")
 		case len(e.key) == 0 || len(e.key) > maxIDBytes:
 			e.refuse(column, plugins.RowConstraint, "the document id has %d bytes; it must have 1 to %d", len(e.key), maxIDBytes)
 		}
 		e.idHash = crc32.ChecksumIEEE(e.key)
-		dst = append(appendString(append(dst, `"_id":`...), e.key), ',')
+		dst = append(e.appendQuoted(append(dst, `"_id":`...), column, e.key), ',')
 	}
-	if e.joinKey(e.routing, ""); len(e.key) > 0 {
-		dst = append(appendString(append(dst, `"routing":`...), e.key), ',')
+	if column, _ := e.joinKey(e.routing, ""); len(e.key) > 0 {
+		dst = append(e.appendQuoted(append(dst, `"routing":`...), column, e.key), ',')
 	}
 	if len(e.version) > 0 {
 		if column, null := e.joinKey(e.version[:1], ""); null || e.key[0] == '-' {
@@ -297,7 +308,7 @@ func (e *encoder) appendFraction(dst []byte, column int) []byte {
 func (e *encoder) appendText(dst []byte, column int, text []byte) []byte {
 	switch f := &e.fields[column]; {
 	case e.columns[column].Array:
-		return e.appendList(dst, f, text)
+		return e.appendList(dst, column, text)
 	case f.input != nil:
 		t, ok := f.input.parse(string(text), f.zone)
 		if !ok {
@@ -313,10 +324,11 @@ func (e *encoder) appendText(dst []byte, column int, text []byte) []byte {
 	case f.takesLists && isListOfValues(gjson.ParseBytes(text)), f.textOrJSON && len(text) > 0 && (text[0] == '{' || text[0] == '['):
 		return e.appendJSON(dst, column, text)
 	}
-	return appendString(dst, text)
+	return e.appendQuoted(dst, column, text)
 }
 
-func (e *encoder) appendList(dst []byte, f *fieldEncoder, text []byte) []byte {
+func (e *encoder) appendList(dst []byte, column int, text []byte) []byte {
+	f := &e.fields[column]
 	if f.bareItems && len(bytes.TrimSpace(text)) == 0 {
 		return append(dst, "null"...)
 	}
@@ -328,7 +340,7 @@ func (e *encoder) appendList(dst []byte, f *fieldEncoder, text []byte) []byte {
 		case f.bareItems && isJSONNumber(number):
 			dst = append(append(dst, number...), ',')
 		default:
-			dst = append(appendString(dst, item), ',')
+			dst = append(e.appendQuoted(dst, column, item), ',')
 		}
 	}
 	return closeWith(dst, ']')

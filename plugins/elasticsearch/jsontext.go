@@ -3,30 +3,15 @@ package elasticsearch
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// appendString appends UTF-8 text as a JSON string.
+// appendString appends a name, a setting or a formatted value as a JSON string. These are UTF-8, so there is no error.
 func appendString(dst, text []byte) []byte {
-	const hex = "0123456789abcdef"
-	dst = append(dst, '"')
-	start := 0
-	for i, c := range text {
-		if c >= ' ' && c != '"' && c != '\\' {
-			continue
-		}
-		dst, start = append(dst, text[start:i]...), i+1
-		switch {
-		case c == '\n':
-			dst = append(dst, '\\', 'n')
-		case c < ' ':
-			dst = append(dst, '\\', 'u', '0', '0', hex[c>>4], hex[c&15])
-		default:
-			dst = append(dst, '\\', c)
-		}
-	}
-	return append(append(dst, text[start:]...), '"')
+	dst, _ = jsontext.AppendQuote(dst, text)
+	return dst
 }
 
 // closeWith ends an object or list whose last element may be followed by a comma.

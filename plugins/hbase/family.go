@@ -2,10 +2,10 @@ package hbase
 
 import (
 	"encoding/base64"
-	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
-	"strings"
 	"unicode"
 	"unicode/utf8"
 
@@ -107,12 +107,11 @@ func (f *readField) decodeFamily(v, scratch *plugins.Vector, cells []hbaseclient
 	return nil
 }
 
+// appendJSONString quotes a text as encoding/json does, but leaves <, > and &. The result is a part of a row's value, so a
+// target that has it as a text would differ after any other spelling.
 func appendJSONString(dst []byte, text string) []byte {
-	var quoted strings.Builder
-	encoder := json.NewEncoder(&quoted)
-	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(text) // every string can be encoded
-	return append(dst, strings.TrimSuffix(quoted.String(), "\n")...)
+	quoted, _ := jsonv2.Marshal(text, jsontext.EscapeForJS(true), jsontext.AllowInvalidUTF8(true)) // every string can be encoded
+	return append(dst, quoted...)
 }
 
 // familyField returns the field that writes a JSON object as the cells of a family.

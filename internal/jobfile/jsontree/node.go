@@ -1,11 +1,12 @@
 package jsontree
 
 import (
+	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 )
 
 // Kind says what a Node is.
@@ -187,32 +188,17 @@ func (n *Node) appendObject(dst []byte) []byte {
 // JSON returns the node as standard JSON.
 func (n *Node) JSON() json.RawMessage { return n.AppendJSON(nil) }
 
-// appendString quotes s for JSON. Unlike encoding/json it leaves <, > and &
-// as they are, since people read spec.json.
+// storedEscapes respells some control characters. Targets store digests of a job's settings, which depend on these bytes.
+var storedEscapes = strings.NewReplacer(`\\`, `\\`, `\b`, `\u0008`, `\f`, `\u000c`, `\r`, `\u000d`, "\x7f", `\u007f`)
+
+// appendString quotes s for JSON. A byte that is no UTF-8 becomes U+FFFD, so the error about it is ignored.
 func appendString(dst []byte, s string) []byte {
-	const hex = "0123456789abcdef"
-	dst = append(dst, '"')
-	for i := 0; i < len(s); {
-		c := s[i]
-		switch {
-		case c == '"' || c == '\\':
-			dst = append(dst, '\\', c)
-		case c == '\n':
-			dst = append(dst, '\\', 'n')
-		case c == '\t':
-			dst = append(dst, '\\', 't')
-		case c < 0x20 || c == 0x7f:
-			dst = append(dst, '\\', 'u', '0', '0', hex[c>>4], hex[c&15])
-		case c < utf8.RuneSelf:
-			dst = append(dst, c)
-		default:
-			r, size := utf8.DecodeRuneInString(s[i:])
-			dst = utf8.AppendRune(dst, r)
-			i += size - 1
-		}
-		i++
+	start := len(dst)
+	dst, _ = jsontext.AppendQuote(dst, s)
+	if bytes.ContainsAny(dst[start:], "\\\x7f") {
+		return append(dst[:start], storedEscapes.Replace(string(dst[start:]))...)
 	}
-	return append(dst, '"')
+	return dst
 }
 
 // Quote returns s as a JSON string without its quotes, to be put inside one.

@@ -160,3 +160,11 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+// Stored digests of settings depend on these bytes.
+func TestQuoteKeepsItsSpelling(t *testing.T) {
+	const want = `\u0008\u000c\n\u000d\t\u0001\u007f\"\\r\\\u000d<&>é` + "\u2028\uFFFD\uFFFD"
+	if got := Quote("\b\f\n\r\t\x01\x7f\"\\r\\\r<&>é\u2028\xe2\x82"); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
