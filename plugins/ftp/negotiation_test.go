@@ -40,12 +40,15 @@ func TestSSHAlgorithms(t *testing.T) {
 		"KexAlgorithms diffie-hellman-group-exchange-sha1",
 		"Ciphers aes128-cbc",
 		"Ciphers 3des-cbc",
-		"HostKey " + dsa + "\nHostKeyAlgorithms ssh-dss",
 	} {
 		t.Log(lines)
 		s.reconfigure(cluster.FileServerOptions{Lines: lines})
 		s.wantFailure(s.reader(params{"hostKey": "any"}), plugins.ReasonConfig, `set "legacyAlgorithms": true`)
 		s.wantLogin(params{"hostKey": "any", "legacyAlgorithms": true})
+	}
+	s.reconfigure(cluster.FileServerOptions{Lines: "HostKey " + dsa + "\nHostKeyAlgorithms ssh-dss"})
+	for _, legacy := range []bool{false, true} {
+		s.wantFailure(s.reader(params{"hostKey": "any", "legacyAlgorithms": legacy}), plugins.ReasonConfig, "only a DSA host key")
 	}
 	s.reconfigure(cluster.FileServerOptions{Lines: "Ciphers aes256-cbc"})
 	s.wantFailure(s.reader(nil), plugins.ReasonConfig, "operator must allow")

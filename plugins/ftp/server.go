@@ -48,7 +48,7 @@ type Server struct {
 	HostKey        jobsetting.Strings `json:"hostKey" type:"string or list of strings" level.ftp:"hidden" doc:"The server's fingerprint, SHA256:..., or several. \"any\" turns the check off."`
 	KnownHosts     string             `json:"knownHosts" level:"advanced" level.ftp:"hidden" doc:"The file of host keys, if there is no hostKey. Default: ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts."`
 
-	LegacyAlgorithms bool `json:"legacyAlgorithms" when:"protocol=sftp" when.sftp:"protocol!=ftp,ftps" level:"advanced" level.ftp:"hidden" doc:"Also allows CBC, RC4, DSA host keys and weak key exchanges, if the server has nothing better."`
+	LegacyAlgorithms bool `json:"legacyAlgorithms" when:"protocol=sftp" when.sftp:"protocol!=ftp,ftps" level:"advanced" level.ftp:"hidden" doc:"Also allows CBC, RC4 and weak key exchanges, if the server has nothing better."`
 
 	dialect  plugins.Dialect
 	spoolDir string            // of a writer

@@ -25,7 +25,6 @@ func (o Options) offer() ssh.Algorithms {
 	}
 	a.KeyExchanges = append(a.KeyExchanges, ssh.InsecureKeyExchangeDHGEXSHA1, ssh.InsecureKeyExchangeDH1SHA1)
 	a.Ciphers = append(a.Ciphers, ssh.InsecureAlgorithms().Ciphers...)
-	a.HostKeys = append(a.HostKeys, "ssh-dss")
 	// The library cannot combine CBC with encrypt-then-MAC.
 	isETM := func(name string) bool { return strings.Contains(name, "-etm@") }
 	a.MACs = append(slices.DeleteFunc(a.MACs, isETM), ssh.HMACSHA256ETM, ssh.HMACSHA512ETM)
@@ -35,10 +34,13 @@ func (o Options) offer() ssh.Algorithms {
 // noCommonAlgorithm explains a failed negotiation.
 func noCommonAlgorithm(err *ssh.AlgorithmNegotiationError) error {
 	all := Options{LegacyAlgorithms: true}.offer()
-	for _, name := range slices.Concat(all.KeyExchanges, all.Ciphers, all.HostKeys) {
+	for _, name := range slices.Concat(all.KeyExchanges, all.Ciphers) {
 		if slices.Contains(err.RequestedAlgorithms, name) {
 			return remote.Refuse(fsys.ErrUnsupported, `the server offers only weak algorithms (%s: %s): set "legacyAlgorithms": true to allow them`, err.What, name)
 		}
+	}
+	if slices.Contains(err.RequestedAlgorithms, "ssh-dss") {
+		return remote.Refuse(fsys.ErrUnsupported, "the server has only a DSA host key, which weft cannot use: its operator must add an RSA, ECDSA or Ed25519 key")
 	}
 	return remote.Refuse(fsys.ErrUnsupported, "%v: the server's operator must allow one of weft's algorithms", err)
 }
