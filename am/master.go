@@ -179,9 +179,7 @@ func (m *Master) begin() {
 	m.machine = sched.New(m.schedConfig())
 	feeding := feed.Options{Host: host{m}, Run: o.Run, Spec: o.Spec, Registry: o.Registry, Root: o.Root, Folder: m.folder, Log: o.Log,
 		Generation: generation, Began: m.start, Lease: o.Sched.Lease}
-	if observer, ok := o.Observer.(StreamObserver); ok {
-		feeding.SendsPlans = observer.NeedsPlans()
-	}
+	feeding.SendsPlans = o.Observer != nil && o.Observer.NeedsPlans()
 	if o.Following != nil {
 		feeding.Following, feeding.RetryPause = o.Following.state, o.Following.RetryPause
 		feeding.Interrupted = m.round.Interrupted()

@@ -101,10 +101,6 @@ type Observer interface {
 	Planned(spec *job.Spec, plan *job.Plan)
 	// TableEnded tells the result of a table that has ended in this generation.
 	TableEnded(result job.TableResult)
-}
-
-// StreamObserver is an Observer that may want Planned for the tables of a stream too. A slot must send their plans.
-type StreamObserver interface {
-	Observer
+	// NeedsPlans reports whether it wants Planned for the tables of a stream too. A slot must then send their plans.
 	NeedsPlans() bool
 }

@@ -220,8 +220,3 @@ func (m *Machine) wantSlots() {
 		m.emit(want)
 	}
 }
-
-// Draining returns until when attempts may seal their units, and why the run ends. ok is false unless it drains.
-func (m *Machine) Draining() (until time.Time, why Failure, ok bool) {
-	return m.drainUntil, m.ending.Failure, m.phase == draining
-}

@@ -23,9 +23,9 @@ type Options struct {
 	// Loss says whether the run fails or continues when the snapshot is lost.
 	Loss job.SnapshotLoss
 	// Gather limits the wait for more slots after the first one has asked; default 60 s.
-	// Hold limits how long the source is locked; default 5 s.
+	// LockTimeout limits how long the source is locked; default 5 s.
 	// Poll is when a request without an answer is told to ask again; default 10 s.
-	Gather, Hold, Poll time.Duration
+	Gather, LockTimeout, Poll time.Duration
 	// Earlier is the snapshot of an earlier generation. If that generation accepted units
 	// without a snapshot, Earlier.Degraded has the reason. Nil if nothing was read yet.
 	Earlier *job.HeldSnapshot
@@ -94,7 +94,7 @@ func (g *Coordinator) Begin(o Options) {
 		}
 	}
 	set(&o.Gather, time.Minute)
-	set(&o.Hold, 5*time.Second)
+	set(&o.LockTimeout, 5*time.Second)
 	set(&o.Poll, 10*time.Second)
 	g.o, g.phase = o, waiting
 	g.parked, g.told, g.attached, g.adopted = map[job.SlotID]call{}, map[job.SlotID]bool{}, map[job.SlotID]bool{}, map[string]bool{}
@@ -198,7 +198,7 @@ func (g *Coordinator) Acquired(now time.Time, s plugins.Snapshot, err error) []A
 			g.snapshot, g.phase = s, journalling
 			g.emit(Taken{job.HeldSnapshot{Snapshot: s}})
 		default:
-			g.snapshot, g.phase, g.until = s, attaching, now.Add(g.o.Hold)
+			g.snapshot, g.phase, g.until = s, attaching, now.Add(g.o.LockTimeout)
 			g.unpark()
 		}
 	})
@@ -217,7 +217,7 @@ func (g *Coordinator) Released(now time.Time, err error) []Action {
 			g.unpark()
 		case len(g.attached) == 0:
 			g.fail(&plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonSnapshotLost, Op: "take the snapshot",
-				Err: fmt.Errorf("no slot could join it within %s: %s", g.o.Hold, orNone(g.refusal))})
+				Err: fmt.Errorf("no slot could join it within %s: %s", g.o.LockTimeout, orNone(g.refusal))})
 		default:
 			g.phase = journalling
 			g.emit(Taken{job.HeldSnapshot{Snapshot: g.snapshot, Slots: g.holders()}})

@@ -5,7 +5,7 @@
 //
 //	waiting --all slots here, or Gather over--> acquiring
 //	acquiring --Acquired--> attaching (all are told at once)
-//	attaching --all told have answered, or Hold over--> releasing
+//	attaching --all told have answered, or LockTimeout over--> releasing
 //	releasing --Released--> journalling
 //	acquiring --Acquired, a Late snapshot--> journalling
 //	journalling --Journalled--> open: slots with the snapshot get work, others

@@ -51,6 +51,3 @@ func (s *Stream) WorstFirst() []StreamTable {
 		return slices.Index(states, a.State) - slices.Index(states, b.State)
 	})
 }
-
-// DelaySeconds is DelayMillis in seconds.
-func (t StreamTable) DelaySeconds() float64 { return float64(t.DelayMillis) / 1000 }

@@ -37,16 +37,6 @@ type Page struct {
 	History func() *timeline.History
 }
 
-// Serve is Page.Serve without a history.
-func Serve(ctx context.Context, listener net.Listener, proxy Proxy, snapshot func() tracker.Snapshot) error {
-	return Page{Snapshot: snapshot}.Serve(ctx, listener, proxy)
-}
-
-// Handler is Page.Handler without a history.
-func Handler(snapshot func() tracker.Snapshot) http.Handler {
-	return Page{Snapshot: snapshot}.Handler()
-}
-
 // Serve serves the page until ctx ends, and closes the listener. It redirects direct
 // requests to the proxy.
 func (p Page) Serve(ctx context.Context, listener net.Listener, proxy Proxy) error {

@@ -80,7 +80,7 @@ func TestServeEndsWithItsContext(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- Serve(ctx, listener, Proxy{}, snapshot) }()
+	go func() { ended <- Page{Snapshot: snapshot}.Serve(ctx, listener, Proxy{}) }()
 	resp, err := http.Get("http://" + listener.Addr().String() + "/healthz")
 	if err != nil {
 		t.Fatal(err)
@@ -98,9 +98,9 @@ func TestServeEndsWithItsContext(t *testing.T) {
 
 func TestPageOfManyTables(t *testing.T) {
 	w := httptest.NewRecorder()
-	Handler(func() tracker.Snapshot {
+	Page{Snapshot: func() tracker.Snapshot {
 		return tracker.Snapshot{RunID: "shop-1", Tables: &tracker.Tables{Total: 300, Succeeded: 12, Failed: 1, Active: []tracker.Table{{Name: "<b>", Percent: 41.3}}}}
-	}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
+	}}.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
 	for _, want := range []string{"12 of 300 tables done, 1 failed, 1 active", "&lt;b&gt;", "41.3 %", "weft status shop-1 --table", "</html>"} {
 		if !strings.Contains(w.Body.String(), want) {
 			t.Errorf("the page lacks %q", want)

@@ -69,7 +69,7 @@ func TestSettingsOfHive(t *testing.T) {
 	if err := addHive(conf, func(name string) (string, bool) { return dir, name == "HIVE_CONF_DIR" }); err != nil {
 		t.Fatal(err)
 	}
-	document, err := conf.Document()
+	document, err := conf.Document(func(string) bool { return false })
 	if err != nil || strings.Contains(string(document), "tiger") {
 		t.Errorf("%s, %v", document, err)
 	}

@@ -78,5 +78,5 @@ func StoreEnviron(environ []string, access []byte) []string {
 
 // SiteDocument returns conf as one site file for the nodes. It lacks the keys that ExportStoreAccess carries.
 func SiteDocument(conf *hadoopconf.Conf) ([]byte, error) {
-	return conf.DocumentWithout(s3.IsSecretKey)
+	return conf.Document(s3.IsSecretKey)
 }

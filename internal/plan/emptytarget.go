@@ -14,11 +14,6 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// RequireEmpty is Options.RequireEmpty without a registry. Its hint may offer a mode that the writer lacks.
-func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer plugins.Writer) error {
-	return Options{Spec: spec}.RequireEmpty(ctx, plan, writer)
-}
-
 // RequireEmpty applies the setting requireEmptyTarget to a run that has written nothing yet. An incremental run that
 // continues after a value may find rows. If that value is the startLocation of a strict job, they must not be those of
 // an unfinished run, which has gaps. A back-fill and a history have their own checks.

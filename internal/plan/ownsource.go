@@ -149,11 +149,6 @@ func refuseOwnFiles(ctx context.Context, o Options, plan *job.Plan) (err error) 
 	return refuseOwnStore(ctx, o.Spec, source, abilities.OfWriter(writer), plan.Splits)
 }
 
-// StoreWriter is a writer that can identify its keyed store as in plugins.Manifest.Store, also behind an alias.
-type StoreWriter interface {
-	WrittenStore(context.Context) (string, error)
-}
-
 // refuseOwnStore refuses a job that adds the rows of a store to it again.
 func refuseOwnStore(ctx context.Context, spec *job.Spec, source plugins.SourceInfo, writer *abilities.Writer, splits []plugins.Split) error {
 	if writer.StoreWriter == nil || spec.Reader.Plugin != spec.Writer.Plugin {

@@ -28,11 +28,8 @@ type PreviewLimits struct {
 	SkipsFiltered bool
 }
 
-// PreviewRows is the number of rows of a ShortPreview.
-const PreviewRows = 20
-
 // ShortPreview has the limits for a web page.
-var ShortPreview = PreviewLimits{Rows: PreviewRows, Bytes: 8 << 20, ValueBytes: 256, Splits: 100}
+var ShortPreview = PreviewLimits{Rows: 20, Bytes: 8 << 20, ValueBytes: 256, Splits: 100}
 
 // Row is a row of a preview. A nil value is NULL.
 type Row struct {
@@ -56,12 +53,7 @@ func (r Row) Bytes() (size int64) {
 	return size
 }
 
-// Preview reads the first rows of the source of a Sketch. o.Spec.Preview must be set.
-func Preview(ctx context.Context, o Options, s *Sketch) ([]Row, error) {
-	return PreviewWithin(ctx, o, s, ShortPreview)
-}
-
-// PreviewWithin is Preview with other limits.
+// PreviewWithin reads the first rows of the source of a Sketch. o.Spec.Preview must be set.
 func PreviewWithin(ctx context.Context, o Options, s *Sketch, limits PreviewLimits) (rows []Row, err error) {
 	if s.TransformError != nil {
 		return nil, s.TransformError

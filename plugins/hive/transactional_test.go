@@ -12,10 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-const (
-	fullACID   = " STORED AS ORC TBLPROPERTIES ('transactional'='true')"
-	insertOnly = " TBLPROPERTIES ('transactional'='true', 'transactional_properties'='insert_only')"
-)
+const fullACID = " STORED AS ORC TBLPROPERTIES ('transactional'='true')"
 
 // served is side with HiveServer2.
 func (w *world) served(table string, more params) rig.Side {

@@ -15,11 +15,6 @@ import (
 // blocks, which cost a fraction of a second wherever they are.
 const sampleRows = 20_000
 
-// Chunks is CutTable for rows of a usual size.
-func (r *Reader) Chunks(ctx context.Context, endpoint int, t sqlconn.Table, k sqlread.TableKey, rows int64, chunks int) ([]sqlread.Chunk, error) {
-	return r.CutTable(ctx, endpoint, t, k, sqlread.ChunkOptions{Chunks: chunks, MinRows: r.MinRows, Rows: rows})
-}
-
 // CutTable implements sqlread.Chunker. The chunks have about the same number of rows each.
 // Boundaries are keys that exist, in the server's own order, taken from a sample of
 // blocks; a dense integer key is cut by arithmetic.

@@ -54,11 +54,8 @@ func (s *writeSession) discard() {
 	_, _ = s.run(ctx, "DISCARD ALL") // an error means that the connection is gone
 }
 
-// Messages that only writers use.
-const (
-	messageCopyIn = 'G'
-	messageRow    = 'D'
-)
+// messageRow has one row of a result.
+const messageRow = 'D'
 
 // result is the answer to one message of statements.
 type result struct {

@@ -109,14 +109,14 @@ func (d *mysqlDatabase) jobTo(target *mysqlDatabase, with []string) (schemacopy.
 // missing returns what the target lacks, as the dry run of a cut-over sees it.
 func (d *mysqlDatabase) missing(target *mysqlDatabase, with ...string) []string {
 	o, list := d.jobTo(target, with)
-	return missingLines(dbrig.Must(schemacopy.Check(d.T.Context(), o, list))(d.T))
+	return missingLines(dbrig.Must(schemacopy.NewListings(o, list).Missing(d.T.Context()))(d.T))
 }
 
 // finish adds what waits for the cut-over.
 func (d *mysqlDatabase) finish(target *mysqlDatabase, with ...string) {
 	d.T.Helper()
 	o, list := d.jobTo(target, with)
-	for _, difference := range dbrig.Must(schemacopy.Differences(d.T.Context(), o, list, nil))(d.T) {
+	for _, difference := range dbrig.Must(schemacopy.NewListings(o, list).Differences(d.T.Context(), nil))(d.T) {
 		if difference.Table != "" && difference.Way != schemacopy.Translated {
 			d.T.Errorf("the cut-over would refuse %+v", difference)
 		}

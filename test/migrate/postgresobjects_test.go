@@ -155,7 +155,7 @@ func TestPostgreSQLObjectsThatCannotBeCopied(t *testing.T) {
 	flags := []string{"--with", "schema", "--exclude", "secret"}
 	source.SyncSays(target.Database, 0, " 1 inserted", flags...)
 	o, list := schemaJob(source.Database, target.Database, dbrig.Settings{"match": "t"}, nil)
-	lines := missingLines(dbrig.Must(schemacopy.Check(t.Context(), o, list))(t))
+	lines := missingLines(dbrig.Must(schemacopy.NewListings(o, list).Missing(t.Context()))(t))
 	want := []string{
 		"schema lib: the job leaves it out; --schema '*' copies all schemas",
 		"extension pageinspect: ERROR: permission denied to create extension",
@@ -175,7 +175,7 @@ func TestPostgreSQLObjectsThatCannotBeCopied(t *testing.T) {
 	source.SyncSays(target.Database, 0, "--prune keeps function public.gone(), because view public.yours needs it", flags...)
 	target.Expect("SELECT nextval('counter'), (TABLE mine), (TABLE yours)", "1|2|1")
 	source.SyncSays(target.Database, 0, "dropped    sequence public.counter", append(flags, "--prune")...)
-	lines = missingLines(dbrig.Must(schemacopy.Check(t.Context(), o, list))(t))
+	lines = missingLines(dbrig.Must(schemacopy.NewListings(o, list).Missing(t.Context()))(t))
 	if slices.ContainsFunc(lines, func(line string) bool { return strings.Contains(line, "pageinspect") }) {
 		t.Errorf("the target still lacks the extension: %q", lines)
 	}

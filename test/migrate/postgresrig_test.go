@@ -66,7 +66,7 @@ func (d *postgresDatabase) jobTo(target *postgresDatabase) (schemacopy.Options, 
 func (d *postgresDatabase) obstacles(target *postgresDatabase) []string {
 	d.T.Helper()
 	o, list := d.jobTo(target)
-	missing := dbrig.Must(schemacopy.Check(d.T.Context(), o, list))(d.T)
+	missing := dbrig.Must(schemacopy.NewListings(o, list).Missing(d.T.Context()))(d.T)
 	return missingLines(slices.DeleteFunc(missing, func(m schemacopy.Missing) bool { return m.Reason == "it waits for the cut-over" }))
 }
 
@@ -78,7 +78,7 @@ func (d *postgresDatabase) finish(target *postgresDatabase) {
 		t.Errorf("before the cut-over the target lacks:\n%s", strings.Join(lines, "\n"))
 	}
 	o, list := d.jobTo(target)
-	if differences := dbrig.Must(schemacopy.Differences(t.Context(), o, list, nil))(t); differences != nil {
+	if differences := dbrig.Must(schemacopy.NewListings(o, list).Differences(t.Context(), nil))(t); differences != nil {
 		t.Errorf("the cut-over would refuse %+v", differences)
 	}
 	if failed := dbrig.Must(schemacopy.Finish(t.Context(), o, list))(t); failed != nil {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math"
 	"net"
 	"slices"
 	"strconv"
@@ -219,25 +218,4 @@ func (c *Conf) NamenodeFailover() (Failover, error) {
 		return Failover{}, fmt.Errorf("namenode failover: %w", err)
 	}
 	return Failover{SleepBase: base, SleepMax: limit, Attempts: max(n, 1)}, nil
-}
-
-// ResourceManagerFailover reads yarn.client.failover-* (org.apache.hadoop.yarn.client.RMProxy). By
-// default each pause is yarn.resourcemanager.connect.retry-interval.ms (30 s), and the total is
-// yarn.resourcemanager.connect.max-wait.ms (15 min).
-func (c *Conf) ResourceManagerFailover() (Failover, error) {
-	interval, err1 := c.Duration("yarn.resourcemanager.connect.retry-interval.ms", 30*time.Second, time.Millisecond)
-	total, err2 := c.Duration("yarn.resourcemanager.connect.max-wait.ms", 15*time.Minute, time.Millisecond)
-	base, err3 := c.Duration("yarn.client.failover-sleep-base-ms", interval, time.Millisecond)
-	limit, err4 := c.Duration("yarn.client.failover-sleep-max-ms", interval, time.Millisecond)
-	n, err5 := c.Int("yarn.client.failover-max-attempts", -1)
-	if err := errors.Join(err1, err2, err3, err4, err5); err != nil {
-		return Failover{}, fmt.Errorf("resourcemanager failover: %w", err)
-	}
-	switch {
-	case n < 0 && total < 0: // -1: wait for ever
-		n = math.MaxInt32
-	case n < 0:
-		n = int(total / max(base, time.Millisecond))
-	}
-	return Failover{SleepBase: base, SleepMax: max(base, limit), Attempts: max(n, 1)}, nil
 }

@@ -1,7 +1,6 @@
 package hadoopconf
 
 import (
-	"math"
 	"strings"
 	"testing"
 	"time"
@@ -108,12 +107,6 @@ func TestFailover(t *testing.T) {
 	}{
 		{"hdfs default", conf().NamenodeFailover, Failover{500 * ms, 15000 * ms, 15}},
 		{"hdfs", load(t, "ha", nil).NamenodeFailover, Failover{100 * ms, 2000 * ms, 15}},
-		{"yarn default", conf().ResourceManagerFailover, Failover{30000 * ms, 30000 * ms, 30}},
-		{"yarn", load(t, "ha", nil).ResourceManagerFailover, Failover{2000 * ms, 8000 * ms, 450}},
-		{"for ever", conf("yarn.resourcemanager.connect.max-wait.ms", "-1").ResourceManagerFailover,
-			Failover{30000 * ms, 30000 * ms, math.MaxInt32}},
-		{"attempts", conf("yarn.client.failover-max-attempts", "3", "yarn.client.failover-sleep-base-ms", "100").ResourceManagerFailover,
-			Failover{100 * ms, 30000 * ms, 3}},
 	} {
 		got, err := tt.read()
 		if err != nil || got != tt.want {

@@ -161,12 +161,8 @@ func (c *Conf) Files() []string { return slices.Clone(c.files) }
 // Document returns the whole configuration as one site file that needs no other files. Includes and
 // fallbacks are resolved, and so are ${env.NAME} and ${user.name}, which differ on another machine.
 // A secret that comes from the environment is not written. References to other keys stay.
-func (c *Conf) Document() ([]byte, error) {
-	return c.DocumentWithout(func(string) bool { return false })
-}
-
-// DocumentWithout is Document without the keys for which omit is true.
-func (c *Conf) DocumentWithout(omit func(key string) bool) ([]byte, error) {
+// It leaves out the keys for which omit is true.
+func (c *Conf) Document(omit func(key string) bool) ([]byte, error) {
 	type element struct {
 		Name  string `xml:"name"`
 		Value string `xml:"value"`

@@ -131,7 +131,7 @@ func TestIncludesAreReadInPlace(t *testing.T) {
 func TestDocumentHoldsIncludedFiles(t *testing.T) {
 	for _, dir := range []string{"include", "ha"} {
 		c := load(t, dir, nil)
-		text, err := c.Document()
+		text, err := c.Document(func(string) bool { return false })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -163,7 +163,7 @@ func TestDocumentHasTheEnvironmentOfItsAuthor(t *testing.T) {
 		<property name="fs.s3a.secret.key" value="${env.SECRET}"/></configuration>`), "site"); err != nil {
 		t.Fatal(err)
 	}
-	text, err := submitter.Document()
+	text, err := submitter.Document(func(string) bool { return false })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -59,13 +59,6 @@ func (c *Client) SetToken(id yarnid.Node, t token.Token) {
 	}
 }
 
-// HasToken reports whether calls to a node are possible.
-func (c *Client) HasToken(id yarnid.Node) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.nodes[id] != nil
-}
-
 // Close closes all connections. Containers keep running.
 func (c *Client) Close() error {
 	c.mu.Lock()

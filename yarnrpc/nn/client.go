@@ -63,8 +63,3 @@ func (c *Client) RenewDelegationToken(ctx context.Context, t token.Token) (time.
 	}
 	return time.UnixMilli(int64(resp.GetNewExpiryTime())), nil
 }
-
-// CancelDelegationToken makes a token invalid at once.
-func (c *Client) CancelDelegationToken(ctx context.Context, t token.Token) error {
-	return c.Call(ctx, "cancelDelegationToken", &pb.CancelDelegationTokenRequestProto{Token: t.Proto()}, &pb.CancelDelegationTokenResponseProto{})
-}

@@ -1,7 +1,6 @@
 package nn
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
@@ -38,12 +37,6 @@ func policyOf(p *pb.ErasureCodingPolicyProto) Policy {
 		return systemPolicies[id]
 	}
 	return Policy{Name: fmt.Sprintf("policy %d", p.GetId())}
-}
-
-// PolicyName returns the name of an erasure coding policy. The NameNode sends names only for custom
-// policies. The others have fixed ids.
-func PolicyName(name string, id uint32) string {
-	return cmp.Or(name, policyOf(&pb.ErasureCodingPolicyProto{Id: &id}).Name)
 }
 
 // InternalBytes returns the length of one internal block of a group (StripedBlockUtil.getInternalBlockLength).

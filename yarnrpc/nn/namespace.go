@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
-	"time"
 
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 )
@@ -112,20 +111,6 @@ const (
 func (c *Client) SetDefaultACL(ctx context.Context, path string, mode uint32) error {
 	req := &pb.SetAclRequestProto{Src: &path, AclSpec: entriesOfMode(mode, aclDefault)}
 	return c.callPath(ctx, "setAcl", path, req, &pb.SetAclResponseProto{})
-}
-
-// SetTimes sets modification and access time, to the millisecond; a zero time leaves one as it is.
-func (c *Client) SetTimes(ctx context.Context, path string, modified, accessed time.Time) error {
-	req := &pb.SetTimesRequestProto{Src: &path, Mtime: millis(modified), Atime: millis(accessed)}
-	return c.callPath(ctx, "setTimes", path, req, &pb.SetTimesResponseProto{})
-}
-
-// millis converts for setTimes, where -1 means "leave it".
-func millis(t time.Time) *uint64 {
-	if t.IsZero() {
-		return new(^uint64(0))
-	}
-	return new(uint64(t.UnixMilli()))
 }
 
 func perm(mode uint32) *pb.FsPermissionProto { return &pb.FsPermissionProto{Perm: &mode} }

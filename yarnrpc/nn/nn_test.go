@@ -197,9 +197,6 @@ func TestRequestsOnTheWire(t *testing.T) {
 	if err := c.Mkdir(ctx, "/d", 0o700, false); err != nil || f.req.(*pb.MkdirsRequestProto).GetCreateParent() {
 		t.Errorf("mkdirs %v, %v", f.req, err)
 	}
-	if err := c.SetTimes(ctx, "/x", time.UnixMilli(5), time.Time{}); err != nil || f.req.(*pb.SetTimesRequestProto).GetMtime() != 5 || f.req.(*pb.SetTimesRequestProto).GetAtime() != ^uint64(0) {
-		t.Errorf("setTimes %v, %v", f.req, err)
-	}
 	if err := c.SetDefaultACL(ctx, "/d", 0o751); err != nil {
 		t.Error(err)
 	}
@@ -273,9 +270,6 @@ func TestDelegationTokens(t *testing.T) {
 	}
 	if until, err := c.RenewDelegationToken(t.Context(), tok); err != nil || until.UnixMilli() != 1700000000000 {
 		t.Errorf("valid until %v, %v", until, err)
-	}
-	if err := c.CancelDelegationToken(t.Context(), tok); err != nil {
-		t.Error(err)
 	}
 	if _, ok, err := nn.NewWith(&fake{}).DelegationToken(t.Context(), "rm"); err != nil || ok {
 		t.Errorf("without security: %v, %v", ok, err)

@@ -257,9 +257,6 @@ func TestDelegationTokens(t *testing.T) {
 	if until, err := c.RenewDelegationToken(t.Context(), got); err != nil || until.UnixMilli() != 1700000000000 {
 		t.Errorf("valid until %v, %v", until, err)
 	}
-	if err := c.CancelDelegationToken(t.Context(), got); err != nil {
-		t.Error(err)
-	}
 }
 
 func TestWaitsEndWithTheirContext(t *testing.T) {

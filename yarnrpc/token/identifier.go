@@ -45,12 +45,6 @@ type Container struct {
 	KeyID        int32 // numbers the key that signed it
 }
 
-// ClientToAM is the identifier of a client token (ClientToAMTokenIdentifier).
-type ClientToAM struct {
-	Attempt yarnid.Attempt // the ApplicationMaster it is for
-	Client  string         // the user who may use it
-}
-
 // Delegation is the identifier of a delegation token of the ResourceManager, the NameNode, KMS or Hive
 // (AbstractDelegationTokenIdentifier).
 type Delegation struct {
@@ -98,15 +92,6 @@ func (t Token) Container() (Container, error) {
 		RMIdentifier: p.GetRmIdentifier(),
 		KeyID:        p.GetMasterKeyId(),
 	}, nil
-}
-
-// ClientToAM decodes the identifier of a client token.
-func (t Token) ClientToAM() (ClientToAM, error) {
-	var p pb.ClientToAMTokenIdentifierProto
-	if err := t.unmarshal(KindClientToAM, &p); err != nil {
-		return ClientToAM{}, err
-	}
-	return ClientToAM{attemptOf(p.AppAttemptId), p.GetClientName()}, nil
 }
 
 // Delegation decodes the identifier of a delegation token: protobuf for YARN's and HBase's, Writable for those of

@@ -205,10 +205,6 @@ func TestIdentifiers(t *testing.T) {
 	if err != nil || container.ID != (yarnid.Container{Attempt: attempt, ID: 1<<40 | 3}) || container.MemoryMB != 1024 || !container.Expiry.Equal(time.UnixMilli(1700000000000)) || container.RMIdentifier != 9 {
 		t.Errorf("container: %+v, %v", container, err)
 	}
-	client, err := make(KindClientToAM, &pb.ClientToAMTokenIdentifierProto{AppAttemptId: attemptProto, ClientName: new("bob")}).ClientToAM()
-	if err != nil || client != (ClientToAM{attempt, "bob"}) {
-		t.Errorf("client: %+v, %v", client, err)
-	}
 	if _, err := (Token{Kind: KindNM}).AMRM(); err == nil {
 		t.Error("NM token read as AMRM token")
 	}
@@ -273,7 +269,6 @@ func FuzzYARNIdentifiers(f *testing.F) {
 		Token{Identifier: id, Kind: KindAMRM}.AMRM()
 		Token{Identifier: id, Kind: KindNM}.NM()
 		Token{Identifier: id, Kind: KindContainer}.Container()
-		Token{Identifier: id, Kind: KindClientToAM}.ClientToAM()
 	})
 }
 

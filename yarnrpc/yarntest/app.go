@@ -160,13 +160,6 @@ func (a *App) State() (rm.State, record.FinalStatus, string) {
 	return a.state, a.final, a.diag
 }
 
-// Registered tells whether the current attempt has registered.
-func (a *App) Registered() bool {
-	a.rm.mu.Lock()
-	defer a.rm.mu.Unlock()
-	return a.sched.registered
-}
-
 // Wanted returns how many containers the application still wants anywhere.
 func (a *App) Wanted() int32 {
 	a.rm.mu.Lock()

@@ -194,13 +194,6 @@ func (s *Server) Calls(method string) []Call {
 	return out
 }
 
-// SetPolicy changes how new connections authenticate.
-func (s *Server) SetPolicy(p Policy) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.policy = p
-}
-
 // peer is one connection after its preamble.
 type peer struct {
 	server *Server

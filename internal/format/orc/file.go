@@ -327,12 +327,6 @@ func (f *File) Column(name string) int {
 // NumRows is the number of rows.
 func (f *File) NumRows() int64 { return f.footer.rows }
 
-// Compression is that of the streams.
-func (f *File) Compression() Compression { return f.compression }
-
-// Metadata returns what the writer stored in the footer.
-func (f *File) Metadata() map[string][]byte { return f.footer.metadata }
-
 // Stripes lists the stripes.
 func (f *File) Stripes() []Stripe {
 	stripes := make([]Stripe, len(f.footer.stripes))

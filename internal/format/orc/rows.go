@@ -90,9 +90,6 @@ func (r *Rows) damaged(column, format string, args ...any) error {
 	return &DamagedError{Offset: r.place.offset, Stripe: r.stripe, Column: column, Reason: fmt.Sprintf(format, args...)}
 }
 
-// Position returns the stripe and the row in it that Next reads next.
-func (r *Rows) Position() (stripe int, row int64) { return r.stripe, r.row }
-
 // Next appends up to most rows to the vectors, one for each column, and returns their number. They belong to one
 // stripe. There can be fewer, if their texts are long. io.EOF says that the file has no more rows.
 func (r *Rows) Next(columns []Vector, most int) (int, error) {

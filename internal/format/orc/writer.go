@@ -188,9 +188,6 @@ func (w *Writer) writeRows(rows *Vector, from, to int) error {
 // HeldBytes estimates how many bytes the buffered rows will take in the file.
 func (w *Writer) HeldBytes() int64 { return w.out.bytes + w.root.pending() }
 
-// Rows counts the rows.
-func (w *Writer) Rows() int64 { return w.rows + w.stripeRows }
-
 // endStripe writes the rows that are held.
 func (w *Writer) endStripe() error {
 	if w.stripeRows == 0 {

@@ -53,11 +53,6 @@ type Report struct {
 	IsPartial bool
 }
 
-// Lacks returns the list of Compare.
-func Lacks(ctx context.Context, o Options, copies []Copy) (list []job.Lack) {
-	return Compare(ctx, o, copies).Lacks
-}
-
 // Compare compares the catalogues of source and target, if the job is a copy from a database. It never fails: the list
 // says what could not be compared. Of a target that is no database it names only the schemas that are left out.
 func Compare(ctx context.Context, o Options, copies []Copy) Report {
@@ -148,7 +143,7 @@ func rankOf(kind inventory.Kind) int {
 	return len(worstFirst)
 }
 
-// comparison is the state of Compare and Missing.
+// comparison is the state of Compare and MissingAndExtra.
 type comparison struct {
 	Options
 	sources, targets         shelf

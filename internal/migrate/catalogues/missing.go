@@ -34,28 +34,17 @@ type Item struct {
 	Table string `json:"-"`
 }
 
-// Missing compares the catalogues as Compare does, and explains each missing object. The worst come first. tables is nil
-// for a job with one table. It takes little time also with thousands of tables, but then some reasons are general ones.
-func Missing(ctx context.Context, o Options, tables []job.Table) []Item {
-	return MissingIn(ctx, o, tables, nil)
-}
-
-// MissingIn is Missing for a caller that shares its listings of the catalogs.
-func MissingIn(ctx context.Context, o Options, tables []job.Table, listings *schemacopy.Listings) []Item {
-	items, _ := MissingAndExtra(ctx, o, tables, listings)
-	return items
-}
-
 // Extra has the unique keys, foreign keys and checks that only the target has, by the name of their table in the run.
 type Extra map[string][]Item
 
-// MissingAndExtra is MissingIn for a cut-over.
+// MissingAndExtra compares the catalogues as Compare does, and explains each missing object. The worst come first. tables is
+// nil for a job with one table. It takes little time also with thousands of tables, but then some reasons are general ones.
 func MissingAndExtra(ctx context.Context, o Options, tables []job.Table, listings *schemacopy.Listings) ([]Item, Extra) {
 	const designsFor = time.Second
 	return findMissing(ctx, o, tables, listings, designsFor)
 }
 
-// MissingWithAllReasons is Missing without its limit, for a caller that can wait.
+// MissingWithAllReasons returns the missing objects without that limit of time, for a caller that can wait.
 func MissingWithAllReasons(ctx context.Context, o Options, tables []job.Table) []Item {
 	items, _ := findMissing(ctx, o, tables, nil, 0)
 	return items
@@ -87,7 +76,7 @@ func findMissing(ctx context.Context, o Options, tables []job.Table, listings *s
 // maxNames limits the names of one kind in a result.
 const maxNames = 1000
 
-// Summary groups the items of Missing by their kind.
+// Summary groups missing objects by their kind.
 func Summary(items []Item) (list []job.Lack) {
 	for _, item := range items {
 		if len(list) == 0 || list[len(list)-1].Kind != item.Kind {

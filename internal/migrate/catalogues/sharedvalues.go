@@ -44,12 +44,7 @@ func RefuseSharedValues(one *job.Spec, program *transform.Program, columns []plu
 	return nil
 }
 
-// HintToDecide says how the job of one table hides some columns, or keeps them.
-func HintToDecide(one *job.Spec, columns ...string) string {
-	return AdviceToDecide(one, columns...).String()
-}
-
-// AdviceToDecide is HintToDecide with its remedies as data.
+// AdviceToDecide says how the job of one table hides some columns, or keeps them.
 func AdviceToDecide(one *job.Spec, columns ...string) plugins.Advice {
 	table := ""
 	if one.Table != nil && len(one.Table.Sources) == 1 {

@@ -13,7 +13,7 @@ const fileHead = `What the target is missing of its source.
 Each line is a comment, so this file does nothing as it is. To create an item,
 remove the first "-- " of its lines, and adapt the SQL to the target.`
 
-// SQLFile returns the items of Missing as a file of SQL in which each line is a comment.
+// SQLFile returns missing objects as a file of SQL in which each line is a comment.
 func SQLFile(items []Item) string {
 	var b strings.Builder
 	writeComment(&b, remark, fileHead)

@@ -33,9 +33,7 @@ func (c *cutover) rehearse(ctx context.Context) (r schemacopy.Rehearsal, err err
 		report.Missing = append(report.Missing, item)
 		if !c.accepts(item) {
 			report.SourceSQL.add(m.SourceSQL)
-			if m.TargetSQL != nil {
-				report.TargetSQL.add(*m.TargetSQL...)
-			}
+			report.TargetSQL.add(m.TargetSQL...)
 		}
 	}
 	var untried []catalogues.Item

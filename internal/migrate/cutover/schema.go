@@ -59,7 +59,7 @@ func (c *cutover) checkSchema(ctx context.Context) error {
 	c.takeLargeObjects()
 	c.takeFormerCollations()
 	hasSQL := func(m schemacopy.Missing) bool {
-		return (m.SourceSQL != "" || m.TargetSQL != nil) && !c.accepts(catalogues.ItemOf(m))
+		return (m.SourceSQL != "" || len(m.TargetSQL) > 0) && !c.accepts(catalogues.ItemOf(m))
 	}
 	c.refuseAllMissing(pick.If(slices.ContainsFunc(rehearsal.Missing, hasSQL), "first "+runScript+". If some remain, ", "") + first)
 	c.refuseDifferences(differences, first)

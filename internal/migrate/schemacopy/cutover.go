@@ -23,8 +23,8 @@ type Missing struct {
 	// Label is that of a setting.
 	Label string `json:"-"`
 	// SourceSQL and TargetSQL remove the reason, if an administrator runs them on that side.
-	SourceSQL string    `json:"-"`
-	TargetSQL *[]string `json:"-"` // a pointer or nil, because programs compare values of this type
+	SourceSQL string   `json:"-"`
+	TargetSQL []string `json:"-"`
 }
 
 // Plural returns the kind as job.Lack has it.

@@ -5,7 +5,6 @@ import (
 	"sync"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 // Listings has the catalogs of both sides of a job, as its first use has read them. Steps share it to shorten a
@@ -22,16 +21,6 @@ type Listings struct {
 // NewListings does no I/O.
 func NewListings(o Options, tables []job.Table) *Listings {
 	return &Listings{options: o, tables: tables}
-}
-
-// Check is Listings.Missing with listings of its own.
-func Check(ctx context.Context, o Options, tables []job.Table) ([]Missing, error) {
-	return NewListings(o, tables).Missing(ctx)
-}
-
-// Differences is Listings.Differences with listings of its own.
-func Differences(ctx context.Context, o Options, tables []job.Table, suspended []sqldb.Trigger) ([]Difference, error) {
-	return NewListings(o, tables).Differences(ctx, suspended)
 }
 
 // Forget is Listings.Forget with listings of its own.

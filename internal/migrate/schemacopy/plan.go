@@ -171,9 +171,7 @@ func (p *planner) planObject(want *object) {
 	case reason != "":
 		m := missingOf(want, reason)
 		if advise := p.target.Advise; advise != nil {
-			if statements := advise(*want, lacked, p.failures[want.ID] != ""); len(statements) > 0 {
-				m.TargetSQL = &statements
-			}
+			m.TargetSQL = advise(*want, lacked, p.failures[want.ID] != "")
 		}
 		p.missing = append(p.missing, m)
 	case p.stage == sqlschema.AtCutover && s.verb == creates && want.Role == sqlschema.Standalone && p.awaitsType(want):

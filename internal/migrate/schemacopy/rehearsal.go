@@ -86,7 +86,7 @@ func (c *comparison) forecast(first plan, failures map[id]string, outcomes map[i
 		case isSeen[next.ID]: // each plan has the actions
 		case len(advice) > 0:
 			m := missingOf(next.object, "the account may not create it")
-			m.TargetSQL = &advice
+			m.TargetSQL = advice
 			whole.missing = append(whole.missing, m)
 		default:
 			whole.steps = append(whole.steps, next)

@@ -92,13 +92,3 @@ func (s *Settings) Validate() (found []plugins.Finding) {
 	}
 	return append(found, schemachange.ValidateTypes(s.Types, "", checkTypeText)...)
 }
-
-// Overrides returns the type that the setting types gives each column; "" for none. Other modules call it through the
-// configs of the SQL writers.
-func (s *Settings) Overrides(columns []plugins.Column, manyTables bool) (types []string, found []plugins.Finding) {
-	chosen, found := schemachange.Choose(schemachange.ChoiceRequest{Types: s.Types, Source: columns, ManyTables: manyTables})
-	for _, choice := range chosen.Of {
-		types = append(types, choice.Type)
-	}
-	return types, found
-}

@@ -16,11 +16,6 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Condition returns the SQL that selects a span on one side.
-func (c *Comparison) Condition(side int, span sqlread.Span) string {
-	return c.sides[side].within(span)
-}
-
 func (s *side) within(span sqlread.Span) string { return s.reader.Job.InSpans(s.key.Columns, span) }
 
 // selected returns the condition for the rows of a span that the job reads.

@@ -75,9 +75,6 @@ func Report(log *slog.Logger, c Code) {
 	}
 }
 
-// Warn is Report for a slot, of whose log only the warnings reach the master.
-func Warn(log *slog.Logger, c Code) { log.Warn(c.Message(), "subject", Subject) }
-
 // Way is one entry of a result.
 type Way struct {
 	// Code names the way. Plugins add `no_lock` (withNoLock of SQL Server), `row_security` (PostgreSQL), `fast_load` (fastLoad of

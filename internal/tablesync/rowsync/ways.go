@@ -13,8 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// RecentSettings add the ways by which a sync finds changes: a comparison, a column, or a log. Released settings of
-// writers have a field of this type, so it keeps its name.
+// RecentSettings add the ways by which a sync finds changes: a comparison, a column, or a log.
 type RecentSettings struct {
 	Settings
 	By           jobsetting.Strings `json:"by" level:"advanced" type:"string or list of strings" doc:"compare; log, which reads the changes from the log of MySQL, MariaDB, PostgreSQL or MongoDB, or from a topic of changes; or the COLUMN or TABLE.COLUMN of the source that grows with each change. With a column a sync reads only recent rows, and sees no deletes."`

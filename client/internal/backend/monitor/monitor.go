@@ -143,7 +143,7 @@ func (m *Monitor) Planned(spec *job.Spec, plan *job.Plan) {
 	}
 }
 
-// NeedsPlans implements am.StreamObserver.
+// NeedsPlans implements am.Observer.
 func (m *Monitor) NeedsPlans() bool { return m.events != nil }
 
 // TableEnded implements am.Observer.
