@@ -2,6 +2,7 @@ package tablesync
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -69,9 +71,10 @@ func AppendsOf(ctx context.Context, spec *job.Spec, writer plugins.Writer, log *
 	return a, nil
 }
 
-// tolerate returns only an error that may pass. These jobs need no privilege but that for their rows.
+// tolerate returns only an error that may pass, and the refusal of a newer record. These jobs need no privilege but that for
+// their rows.
 func (a *Appends) tolerate(err error) error {
-	if err == nil || plugins.ClassOf(err) == plugins.Transient {
+	if err == nil || plugins.ClassOf(err) == plugins.Transient || errors.Is(err, upgrade.ErrNewerRecord) {
 		return err
 	}
 	a.log.Info("the position is only in the state folder, because the record of the target cannot be used", "why", err)
@@ -182,7 +185,9 @@ func (a *Appends) AddTo(ctx context.Context, ops []plugins.Op, p checkpoint.Targ
 	}
 	old := next.stored.Text
 	if last.Record != nil {
-		next = parseRecord(plugins.SyncRecord{Text: last.Record.New})
+		if next, err = parseRecord(plugins.SyncRecord{Text: last.Record.New}); err != nil {
+			return err
+		}
 	}
 	if next.exists && !next.IsCopy { // the next sync must see that these rows came after its record
 		return nil

@@ -11,10 +11,10 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Up to weft 0.9.0, a sync by a column did not compare by default. Its target has kept the deleted rows, and its owner may rely
-// on that. So such a table is asked once before a comparison deletes its first row. Both answers last.
+// A target that was synced by a column, and never compared, has kept the deleted rows. Its owner may rely on that. So a table
+// for which this is unknown is asked once before a comparison deletes its first row. Both answers last.
 
-// The values of record.Archive. The records of weft 0.9.0 have neither.
+// The values of record.Archive. It is empty if no sync by a column has stored one.
 const (
 	maybeArchive = "maybe"
 	noArchive    = "no"
@@ -26,9 +26,9 @@ func (p *Planner) ProtectArchive() { p.plan.MayBeArchive = p.mayBeArchive() }
 // mayBeArchive is false if the job says what becomes of deleted rows, or how often to compare.
 func (p *Planner) mayBeArchive() bool {
 	last := p.record.record
-	isOfOldRelease := last.Archive == "" && last.Position != nil && last.Position.Log.At == ""
+	isUnknown := last.Archive == "" && last.Position != nil && last.Position.Log.At == ""
 	isDecided := p.Settings.Deletes != "" || p.Settings.CompareEvery != "" && p.Settings.CompareEvery != audit.Never
-	return (isOfOldRelease || last.Archive == maybeArchive) && !isDecided && !p.plan.Table.IsNew && p.Key() != nil
+	return (isUnknown || last.Archive == maybeArchive) && !isDecided && !p.plan.Table.IsNew && p.Key() != nil
 }
 
 // noteArchive lets the record say whether the target may be an archive, because a later run may take its position away.

@@ -23,7 +23,7 @@ func ScheduleOf(spec *job.Spec, settings rowsync.RecentSettings) audit.Schedule 
 	return audit.NewSchedule(spec.Name+"/"+spec.TableName(), settings.CompareEvery, settings.OnGap == rowsync.FailOnGap)
 }
 
-// auditState completes the stored state by what the last comparison has found. Earlier releases have stored only that.
+// auditState completes the stored state by what the last comparison has found.
 func (r record) auditState() audit.State {
 	state := r.Audit
 	if p := r.Position; p != nil && p.Compared.After(state.Proved) {

@@ -54,7 +54,7 @@ func (p *Planner) lastRun() record {
 }
 
 // MayHaveShown reports whether earlier runs may have left the clear values of a column of the source. It is false
-// without a record, and for one of weft 0.4.0, which did not note its masks.
+// without a record, and for one whose source is unknown, because its masks are unknown too.
 func (p *Planner) MayHaveShown(column string) bool {
 	last := p.lastRun()
 	if last.Source == nil || p.plan.Table.IsNew {

@@ -10,8 +10,8 @@ import (
 
 func TestTheRecordOfAWideTableStaysSmall(t *testing.T) {
 	text := record{Source: &source{}, Columns: knowncolumns.List(strings.Repeat("AAAAs", 1600) + "BBBBT")}.text()
-	again := parseRecord(plugins.SyncRecord{Text: text})
-	if len(text) > maxRecordBytes || !again.Columns.HidesAny() || again.text() != text {
+	again, err := parseRecord(plugins.SyncRecord{Text: text})
+	if err != nil || len(text) > maxRecordBytes || !again.Columns.HidesAny() || again.text() != text {
 		t.Errorf("the record has %d bytes: %s", len(text), text)
 	}
 }

@@ -65,10 +65,13 @@ type Standing struct {
 }
 
 // StandingOf reads the text of a record. entry returns the text of another entry of the same list, or "".
-func StandingOf(text string, entry func(name string) string) Standing {
-	r := parseRecord(plugins.SyncRecord{Text: text})
+func StandingOf(text string, entry func(name string) string) (Standing, error) {
+	r, err := parseRecord(plugins.SyncRecord{Text: text})
+	if err != nil {
+		return Standing{}, err
+	}
 	s := Standing{HasRecord: r.exists, IsUnfinished: r.IsUnfinished, Deviation: r.Deviation, KeepsTypes: r.KeepsTypes, OriginalColumns: r.OriginalColumns}
-	switch { // the records of weft 0.5.0 have no deviation
+	switch { // a copy stores no deviation, and marks outlast the job that has set them
 	case len(r.MarkColumns) > 0:
 		s.Deviation = SoftDeletes
 	case r.Columns != "":
@@ -80,15 +83,14 @@ func StandingOf(text string, entry func(name string) string) Standing {
 		s.Position = *r.Position
 	}
 	s.Position.Audit = r.auditState()
-	isInvalidByDirtyRows := s.Position.IsInvalidByDirtyRows || isReleasedDoubtOfDirtyRows(s.Position.WhyInvalid)
-	s.HasDirtyRows = s.Position.DirtyRows != nil || s.Position.LacksRows || isInvalidByDirtyRows
+	s.HasDirtyRows = s.Position.DirtyRows != nil || s.Position.LacksRows || s.Position.IsInvalidByDirtyRows
 	if name := s.Position.Log.Stream; name != "" {
 		var stream streamRecord
 		_ = json.Unmarshal([]byte(entry((&listedCursor{name: name}).entry())), &stream) // without the entry, the table has no position
 		s.Position.Log = stream.LogCursor
 		s.Position.Log.Stream = name
 	}
-	return s
+	return s, nil
 }
 
 // RequireComparison makes the next sync compare some tables of the target's list.

@@ -25,7 +25,7 @@ func (r *Run) deletions(ctx context.Context, units []plugins.Manifest) (plugins.
 	if r.reads == plugins.ReadsLoggedRows {
 		d.Only = r.o.LoggedKeys
 	}
-	if d.IsOff || !r.plan.Table.HasKey || r.plan.isOfRelease040 || countersOf(slices.Values(units)).RowsDirty == 0 {
+	if d.IsOff || !r.plan.Table.HasKey || r.plan.LacksDirtyKeys || countersOf(slices.Values(units)).RowsDirty == 0 {
 		return d, nil
 	}
 	dirtyKeys := func(ctx context.Context, visit func(*plugins.Batch) error) error {

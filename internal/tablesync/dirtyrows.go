@@ -51,7 +51,7 @@ func (r *Run) nextPosition(ctx context.Context, units iter.Seq[plugins.Manifest]
 		return next, nil
 	case next.Replays: // nobody can correct a record of a topic
 		return next, nil
-	case next.Log.At == "" || r.plan.isOfRelease040:
+	case next.Log.At == "" || r.plan.LacksDirtyKeys:
 		return &Position{WhyInvalid: "the last sync had dirty rows", IsInvalidByDirtyRows: true}, nil
 	case !r.plan.Table.HasKey && r.plan.Table.Key == nil: // no old version can stay, and only a comparison could find the row again
 		next = new(*next)

@@ -15,6 +15,9 @@
 // So are the days in the rows of one table; see part.go.
 // The stream of a sync by log keeps its place in a StreamCursor. This package also applies its changes to keyed stores.
 //
+// A record has a version. parseRecord lets package upgrade convert an older one, and refuses a newer one. The conversion
+// alone writes nothing: the record gets today's form with its next change.
+//
 // A copy passes through here too, because it leaves a record by which a later sync accepts its rows.
 //
 // # Reasons

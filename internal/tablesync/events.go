@@ -26,8 +26,8 @@ func (p Position) Inspected(source cdc.TableState) decide.Inspected {
 		Fingerprint:     p.Fingerprint,
 		Source:          cdc.TableState{Definition: p.Definition, Storage: p.Storage, Dependencies: p.Dependencies, Partitioning: p.Partitioning},
 		Audit:           p.Audit,
-		HasStaleColumns: len(p.StaleColumns) > 0 || p.isOfRelease040, // that release did not list them
-		IsOldFormat:     p.isOfRelease040,
+		HasStaleColumns: len(p.StaleColumns) > 0 || p.isSourceUnknown,
+		IsSourceUnknown: p.isSourceUnknown,
 	}
 	if p.DirtyRows != nil {
 		stored.DirtyRowsTried = p.DirtyRows.Tried

@@ -55,11 +55,10 @@ func (p *Planner) isExpired(ctx context.Context, series rowsync.Series) (bool, e
 		if dates[date] {
 			continue
 		}
-		stored, err := series.LoadRecord(ctx, day.Name)
+		other, err := loadDay(ctx, series, day.Name)
 		if err != nil {
 			return false, err
 		}
-		other := parseRecord(stored)
 		if other.Source != nil && p.plan.isOfSameJob(other.record) && !isMistyped(series, day.Name, other.Planned) {
 			dates[date] = true
 		}
@@ -100,11 +99,10 @@ func (r *Run) findExpiredDays(ctx context.Context, series rowsync.Series) (expir
 		if day.Order >= 0 || keptDates[date] {
 			continue
 		}
-		stored, err := series.LoadRecord(ctx, day.Name)
+		other, err := loadDay(ctx, series, day.Name)
 		if err != nil {
 			return nil, err
 		}
-		other := parseRecord(stored)
 		if other.Source == nil || other.IsCopy || !r.plan.isOfSameJob(other.record) {
 			continue
 		}
@@ -154,11 +152,10 @@ func (r *Run) removeDays(ctx context.Context, op plugins.Op) error {
 	}
 	removedDates := map[string]bool{}
 	for _, day := range planned.Days {
-		stored, err := series.LoadRecord(ctx, day.Name)
+		now, err := loadDay(ctx, series, day.Name)
 		if err != nil {
 			return err
 		}
-		now := parseRecord(stored)
 		if isListed[day.Name] && (now.Run != day.Run || !now.Planned.Equal(day.Planned)) {
 			continue // it was written again, or only files of others are left
 		}

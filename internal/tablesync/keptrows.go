@@ -24,16 +24,11 @@ func (p *Planner) checkKeptRows(ctx context.Context) error {
 func (p *Planner) mayHaveKeptRows(ctx context.Context) (bool, error) {
 	last := p.record.record
 	switch {
-	case !last.keepsDeleted():
+	case !last.KeepsDeleted:
 		return false, nil
 	case last.Position != nil || last.IsUnfinished: // the last sync may not have counted the rows of the source
 		return p.hasRows(ctx)
 	}
 	rows, err := p.countRows(ctx, last.Rows+1)
 	return rows > last.Rows, err
-}
-
-// keepsDeleted also understands the records that weft 0.6.0 and 0.7.0 have stored in SQL databases.
-func (r record) keepsDeleted() bool {
-	return r.KeepsDeleted || r.Deviation == SoftDeletes && len(r.MarkColumns) == 0
 }

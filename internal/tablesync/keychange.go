@@ -47,7 +47,7 @@ func (p *Planner) keyDigest() string {
 	return digest(parts...)
 }
 
-// hasOtherKey is false for a record that names no key, as that of weft 0.4.0.
+// hasOtherKey is false for a record that names no key.
 func (r record) hasOtherKey(keyDigest string) bool { return r.Key != "" && r.Key != keyDigest }
 
 func (p *Planner) isKeyChanged() bool { return p.record.hasOtherKey(p.plan.KeyDigest) }

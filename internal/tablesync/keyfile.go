@@ -2,7 +2,6 @@ package tablesync
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/binary"
@@ -15,6 +14,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -107,8 +107,7 @@ func (f keyFolder) readKeys(ctx context.Context, unit plugins.Manifest, visit fu
 	}()
 	var name string
 	var want uint32
-	described := cmp.Or(unit.KeyFile, unit.Store) // weft 0.4.0 used the latter
-	if _, err := fmt.Sscanf(described, "%s %x", &name, &want); err != nil {
+	if _, err := fmt.Sscanf(upgrade.SyncKeyFile(unit), "%s %x", &name, &want); err != nil {
 		return errDamaged
 	}
 	file, err := f.fs.Open(ctx, path.Join(f.dir, path.Base(name)))

@@ -38,10 +38,11 @@ func (t Target) ObservePosition(ctx context.Context) (Position, error) {
 }
 
 // HasRowsOf reports whether the last sync has read the same tables as a reader of a plugin, or replicas of them.
+// It is true if the source of that sync is unknown.
 func (t Target) HasRowsOf(ctx context.Context, plugin string, reader plugins.Reader) (bool, error) {
 	r, err := t.load(ctx)
 	if err != nil {
 		return false, err
 	}
-	return r.Source == nil || r.Source.isSameAs(sourceOf(ctx, plugin, reader, nil, nil)), nil // weft 0.4.0 has stored no source
+	return r.Source == nil || r.Source.isSameAs(sourceOf(ctx, plugin, reader, nil, nil)), nil
 }

@@ -57,14 +57,14 @@ type Kept struct {
 	record record
 }
 
-// KeptOf returns false if the record names no such table, as that of weft 0.4.0.
+// KeptOf returns false if the record names no such table, or if a newer weft has written it.
 func KeptOf(table plugins.KeptTable) (Kept, bool) {
-	r := parseRecord(plugins.SyncRecord{Text: table.Record}).record
-	if r.Source == nil || r.Source.Origin == nil {
+	r, err := parseRecord(plugins.SyncRecord{Text: table.Record})
+	if err != nil || r.Source == nil || r.Source.Origin == nil {
 		return Kept{}, false
 	}
 	from := r.Source.Origin
-	return Kept{Name: table.Name, Origin: plugins.Table{Schema: from.Schema, Name: from.Name, IsView: from.IsView}, record: r}, true
+	return Kept{Name: table.Name, Origin: plugins.Table{Schema: from.Schema, Name: from.Name, IsView: from.IsView}, record: r.record}, true
 }
 
 // IsFrom reports whether the rows came from the table of a reader. That table need not exist.

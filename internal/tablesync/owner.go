@@ -81,7 +81,7 @@ func (p *Planner) checkOwner(ctx context.Context) (err error) {
 	return nil
 }
 
-// isOwnSource is true for a record of weft 0.4.0, which takes the source of its next sync.
+// isOwnSource is true for a record whose source is unknown. It takes that of its next sync.
 func (p *Planner) isOwnSource(r record) bool {
 	return r.Source == nil || r.Source.isSameAs(p.plan.Source)
 }
@@ -99,7 +99,10 @@ func (p *Planner) findCopy(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	found := parseRecord(plugins.SyncRecord{Text: text})
+	found, err := parseRecord(plugins.SyncRecord{Text: text})
+	if err != nil {
+		return err
+	}
 	if !found.exists {
 		return p.foreignRowsError()
 	}
@@ -173,7 +176,7 @@ func (r *Run) recheckOwner(ctx context.Context, now *loadedRecord) error {
 		return nil
 	case now.exists || now.stored.IsCreated:
 		isAdmitted := func(s *source) bool { return s != nil && s.isSameAs(now.Source) }
-		if now.Source == nil || r.plan.isOfRelease040 || isAdmitted(r.plan.Admitted) || isAdmitted(r.plan.Source) {
+		if now.Source == nil || r.plan.Source == nil || isAdmitted(r.plan.Admitted) || isAdmitted(r.plan.Source) {
 			return nil
 		}
 		return fault.Fatal(plugins.ReasonForeignRows, "give each source its own target",

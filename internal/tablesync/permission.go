@@ -115,8 +115,8 @@ func (t Target) AllowMassDeletes(ctx context.Context, isAllowed bool) error {
 // permissionEdit changes a record under its lock. A busy follower may replace the record between each read and its swap.
 func permissionEdit(entry string, isAllowed bool) changelog.RecordEdit {
 	return changelog.RecordEdit{Entries: []string{entry}, Change: func(text string) string {
-		r := parseRecord(plugins.SyncRecord{Text: text})
-		if !r.exists {
+		r, err := parseRecord(plugins.SyncRecord{Text: text})
+		if err != nil || !r.exists {
 			return text
 		}
 		r.allowsMassDeletes = isAllowed
@@ -145,7 +145,9 @@ func RefuseMassDelete(ctx context.Context, cursor StreamCursor, entry string, ol
 		if err != nil {
 			return err
 		}
-		r = parseRecord(plugins.SyncRecord{Text: text})
+		if r, err = parseRecord(plugins.SyncRecord{Text: text}); err != nil {
+			return err
+		}
 	case *ownCursor:
 		err := c.update(ctx, func(now *loadedRecord) error {
 			r = *now

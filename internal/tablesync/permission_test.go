@@ -33,9 +33,12 @@ func TestAllowCommand(t *testing.T) {
 }
 
 func TestPermissionOutlivesANewRecord(t *testing.T) {
-	r := parseRecord(plugins.SyncRecord{Text: `{"run":"old","mass_deletes":true}`})
+	r, err := parseRecord(plugins.SyncRecord{Text: `{"run":"old","mass_deletes":true}`})
+	if err != nil {
+		t.Fatal(err)
+	}
 	r.record = record{Run: "new"}
-	if got, want := r.text(), `{"run":"new","mass_deletes":true}`; got != want {
+	if got, want := r.text(), `{"version":1,"run":"new","mass_deletes":true}`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -69,7 +72,7 @@ func TestPermissionIsStoredBesideABusyFollower(t *testing.T) {
 	writer := &busyRecord{text: `{"run":"first"}`}
 	target, _ := TargetOf(writer)
 	err := target.AllowMassDeletes(t.Context(), true)
-	if want := `{"run":"follower","mass_deletes":true}`; err != nil || writer.text != want {
+	if want := `{"version":1,"run":"follower","mass_deletes":true}`; err != nil || writer.text != want {
 		t.Errorf("the record is %s, want %s: %v", writer.text, want, err)
 	}
 }

@@ -56,7 +56,12 @@ type syncPlan struct {
 	// Checksums is nil unless the run reads only the key ranges whose checksums differ.
 	Checksums *checksumPlan `json:"checksums,omitempty"`
 
-	isOfRelease040 bool
+	// Only upgrade.SyncPlanOfSurvey sets the following two. Source is nil in its plans.
+
+	// HasLooseClaim says that the record may lack the name of this run, the time of its plan, or IsUnfinished.
+	HasLooseClaim bool `json:"loose_claim,omitempty"`
+	// LacksDirtyKeys says that the keys of the run's dirty rows cannot be found.
+	LacksDirtyKeys bool `json:"no_dirty_keys,omitempty"`
 }
 
 // SettingsOf returns the setting "sync" of a job's writer.

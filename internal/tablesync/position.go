@@ -26,7 +26,7 @@ type Position struct {
 	// Log is set in place of Newest in a sync by log.
 	Log LogCursor `json:"log,omitzero"`
 	// Definition, Storage and Dependencies are digests of the source's table at that point of the log. If one changes,
-	// the log may lack rows. The positions of weft 0.4.0 have no Dependencies.
+	// the log may lack rows. Dependencies is empty if it is unknown.
 	Definition   string `json:"definition,omitempty"`
 	Storage      string `json:"storage,omitempty"`
 	Dependencies string `json:"dependencies,omitempty"`
@@ -45,7 +45,7 @@ type Position struct {
 	Inferred json.RawMessage `json:"inferred,omitempty"`
 
 	// Schema describes the source table, and Written the columns that the last run has written. Together they can prove
-	// that an ALTER has kept all values. The positions of weft 0.5.0 have neither.
+	// that an ALTER has kept all values. Both are zero if they are unknown.
 	Schema  changelog.StoredSchema `json:"schema,omitempty"`
 	Written *WrittenColumns        `json:"written,omitempty"`
 	// DirtyRows is nil unless a sync by log has left out rows that it must try again.
@@ -63,8 +63,9 @@ type Position struct {
 	Former *Position `json:"-"`
 
 	// missing is set in place of a position that the target has never had.
-	missing        decide.Reason
-	isOfRelease040 bool
+	missing decide.Reason
+	// isSourceUnknown says that the record names no source. Its stale columns are unknown too.
+	isSourceUnknown bool
 }
 
 // invalidated returns what is left of a position that must not be used. p may be nil.
@@ -114,7 +115,7 @@ func (t Target) positionIn(ctx context.Context, r loadedRecord) (Position, error
 		return *left, err
 	}
 	p := *r.Position
-	p.isOfRelease040, p.Audit = r.Source == nil, r.auditState()
+	p.isSourceUnknown, p.Audit = r.Source == nil, r.auditState()
 	if r.IsUnfinished { // the table is not idle, because that run must be given up
 		p.Log = LogCursor{At: p.Log.At}
 	}
@@ -148,7 +149,7 @@ func (t Target) RecordPlace() (list, entry string) {
 }
 
 // DescribeSource stores the present description of a source table whose rows have not changed. It changes nothing unless the
-// position is still at the given one. It also gives a position of weft 0.4.0 its Dependencies.
+// position is still at the given one. It also stores Dependencies that were unknown.
 func (t Target) DescribeSource(ctx context.Context, at string, part *changelog.Part) error {
 	return t.updateIf(ctx, func(c LogCursor) bool { return c.At == at }, func(p *Position) {
 		p.Dependencies = cmp.Or(p.Dependencies, part.Dependencies)

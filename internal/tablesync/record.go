@@ -1,6 +1,7 @@
 package tablesync
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,10 +15,11 @@ import (
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// record is what weft remembers of a target.
+// record is what weft remembers of a target. Its text begins with upgrade.RecordVersion.
 type record struct {
 	// Run and Planned name the newest run that has claimed the target. No earlier one may change it.
 	Run     string    `json:"run,omitempty"`
@@ -33,9 +35,10 @@ type record struct {
 	// HasParts says that runs have loaded single parts of the table. Such a record counts as that of a copy.
 	HasParts bool `json:"parts,omitempty"`
 
-	// Source is where the rows come from. It is nil in a record of weft 0.4.0.
+	// Source is where the rows come from. It is nil if that is unknown.
 	Source *source `json:"source,omitempty"`
-	// Deviation says how the job of the last sync makes the target differ from that source. weft 0.5.0 has not stored it.
+	// Deviation says how the job of the last sync makes the target differ from that source.
+	// It is empty if there is no difference, or if that is unknown.
 	Deviation Deviation `json:"deviation,omitempty"`
 	rowsync.KeptTypes
 	// OriginalColumns is zero unless the record has KeepsTypes.
@@ -49,23 +52,21 @@ type record struct {
 	// must not make the same deletes look small to the next one.
 	OldRows int64 `json:"old_rows,omitempty"`
 	// AllowsMassDeletes says that the user has lifted the guard for good; see permission.go.
-	// weft 0.5.0 drops it when it stores the record.
 	AllowsMassDeletes bool `json:"mass_deletes,omitempty"`
 	// MarkColumns are those in which rows may be marked as deleted.
 	MarkColumns []string `json:"marks,omitempty"`
 	// KeepsDeleted says that a sync has ignored deletes, and that none has applied them since.
-	// weft 0.7.0 drops it. In its records, the Deviation "soft deletes" without MarkColumns says the same.
 	KeepsDeleted bool `json:"keeps_deleted,omitempty"`
 	// Archive says whether a sync by a column needs an answer before it deletes a row; see archive.go.
 	Archive string `json:"archive,omitempty"`
-	// Masks says which columns the last copy from Source has masked, and which it has written in clear. It is nil in a
-	// record of weft 0.7.0.
+	// Masks says which columns the last copy from Source has masked, and which it has written in clear. It is nil if that
+	// is unknown.
 	Masks transform.Masks `json:"masks,omitzero"`
 	// MasksOf is a digest of the settings with which that copy has read its rows, without the dates in them.
 	MasksOf string `json:"masks_of,omitempty"`
 	// Columns says which columns the source had, if the job hides some.
 	Columns knowncolumns.List `json:"columns,omitempty"`
-	// Sizes has the size of each type of the source, if weft has not made the table. Records of weft 0.8.0 lack it.
+	// Sizes has the size of each type of the source, if weft has not made the table. It is empty if they are unknown.
 	Sizes sizes `json:"sizes,omitempty"`
 
 	// Position is nil unless the last sync was by a column or by log. It is valid while the table has the same Identity,
@@ -78,13 +79,13 @@ type record struct {
 
 	// Appends has the positions of incremental jobs and histories, the newest last.
 	Appends []checkpoint.TargetPosition `json:"appends,omitempty"`
-	// hasOnlyAppends says that weft has neither created nor synced the target. The text is then only that list, which no
-	// release takes for the permission to sync.
+	// hasOnlyAppends says that weft has neither created nor synced the target. The text is then only that list, so that
+	// nothing takes it for the permission to sync.
 	hasOnlyAppends bool
 }
 
 // maxRecordBytes lets a record fit into a property of Hive's metastore, also when it is encoded.
-const maxRecordBytes = 2900
+const maxRecordBytes = 2912
 
 func (r record) text() string {
 	if r.hasOnlyAppends && r.Run == "" { // a sync that takes the target over names its run
@@ -115,7 +116,10 @@ func (r record) text() string {
 }
 
 func (r record) marshal() string {
-	text, err := json.Marshal(r)
+	text, err := json.Marshal(struct {
+		Version int `json:"version"`
+		record
+	}{upgrade.RecordVersion, r})
 	if err != nil {
 		panic(err) // strings, numbers and times of today always marshal
 	}
@@ -136,19 +140,21 @@ func (r loadedRecord) text() string {
 	return r.record.text()
 }
 
-func parseRecord(stored plugins.SyncRecord) loadedRecord {
+// parseRecord is the only reader of a stored record. It fails only for one that a newer weft has written.
+func parseRecord(stored plugins.SyncRecord) (loadedRecord, error) {
+	text, err := upgrade.Record(stored.Text)
+	if err != nil {
+		return loadedRecord{stored: stored}, err
+	}
 	var r record
-	if strings.HasPrefix(stored.Text, "[") && json.Unmarshal([]byte(stored.Text), &r.Appends) == nil {
+	if strings.HasPrefix(text, "[") && json.Unmarshal([]byte(text), &r.Appends) == nil {
 		stored.IsCreated = false // ClickHouse says that of each table with a record
-		return loadedRecord{record: record{Appends: r.Appends, hasOnlyAppends: true}, stored: stored}
+		return loadedRecord{record: record{Appends: r.Appends, hasOnlyAppends: true}, stored: stored}, nil
 	}
-	if json.Unmarshal([]byte(stored.Text), &r) != nil {
-		return loadedRecord{stored: stored}
+	if json.Unmarshal([]byte(text), &r) != nil {
+		return loadedRecord{stored: stored}, nil
 	}
-	if r.Source == nil {
-		r.readRelease040(stored.Text)
-	}
-	return loadedRecord{record: r, stored: stored, exists: true, allowsMassDeletes: r.AllowsMassDeletes}
+	return loadedRecord{record: r, stored: stored, exists: true, allowsMassDeletes: r.AllowsMassDeletes}, nil
 }
 
 // Owner says who depends on a record.
@@ -160,13 +166,13 @@ type Owner struct {
 }
 
 // OwnerOf reads the text of a record.
-func OwnerOf(text string) Owner {
-	r := parseRecord(plugins.SyncRecord{Text: text})
+func OwnerOf(text string) (Owner, error) {
+	r, err := parseRecord(plugins.SyncRecord{Text: text})
 	owner := Owner{HasAppends: len(r.Appends) > 0}
 	if r.Position != nil && r.Position.Log.Stream != "" {
 		owner.StreamEntry = (&listedCursor{name: r.Position.Log.Stream}).entry()
 	}
-	return owner
+	return owner, err
 }
 
 // Target is a writer that can sync.
@@ -194,7 +200,8 @@ func (t Target) load(ctx context.Context) (loadedRecord, error) { return loadFro
 
 func loadFrom(ctx context.Context, store recordStore) (loadedRecord, error) {
 	stored, err := store.LoadRecord(ctx)
-	return parseRecord(stored), err
+	r, refusal := parseRecord(stored)
+	return r, cmp.Or(err, refusal)
 }
 
 // maxSwaps limits the tries of an update. Each further one means that another run has written the record meanwhile.

@@ -12,11 +12,11 @@ import (
 // another module can only replace a text in its list, because plugins.RecordLister has no other method.
 
 // editPositions returns the edit that lets change alter the position in some records. It leaves all other texts as they
-// are. change may set the fields of the position, but must not alter what they point at.
+// are, also the records of a newer weft. change may set the fields of the position, but must not alter what they point at.
 func editPositions(entries []string, part string, change func(*Position)) changelog.RecordEdit {
 	return changelog.RecordEdit{Entries: entries, Part: part, Change: func(text string) string {
-		r := parseRecord(plugins.SyncRecord{Text: text})
-		if r.Position == nil {
+		r, err := parseRecord(plugins.SyncRecord{Text: text})
+		if err != nil || r.Position == nil {
 			return text
 		}
 		before := *r.Position

@@ -8,7 +8,7 @@ import (
 
 func TestEditsOfPositions(t *testing.T) {
 	const cursor = `"log":{"at":"1","job":"j"}`
-	head := `{"source":` + jsonText(source{SourceTables: ledger.SourceTables{Name: "t"}}) + `,"mass_deletes":true,"position":{`
+	head := `{"version":1,"source":` + jsonText(source{SourceTables: ledger.SourceTables{Name: "t"}}) + `,"mass_deletes":true,"position":{`
 	move := moveCursor(LogCursor{At: "1", Job: "j"}, LogCursor{At: "2"})
 	for _, c := range []struct {
 		name       string
@@ -18,7 +18,8 @@ func TestEditsOfPositions(t *testing.T) {
 		{"moved", move, head + `"basis":"b",` + cursor + `}}`, head + `"basis":"b","log":{"at":"2","job":""}}}`},
 		{"other cursor", move, head + `"log":{"at":"1","job":"j","exact":true}, "future":1}}`, ""},
 		{"cursor in another field", move, head + `"inferred":{"at":"1","job":"j"}}}`, ""},
-		{"release 0.4.0", move, `{"basis":"b",` + cursor + `}`, `{"position":{"basis":"b","log":{"at":"2","job":""}}}`},
+		{"release 0.4.0", move, `{"basis":"b",` + cursor + `}`, `{"version":1,"position":{"basis":"b","log":{"at":"2","job":""}}}`},
+		{"of a newer weft", move, `{"version":2,"position":{` + cursor + `}}`, ""},
 		{"entry of a stream", move, `{"at":"1","job":"j","batch":1}`, ""},
 		{"damaged", move, `{` + cursor, ""},
 		{"invalidated", invalidateKeepingCursor, head + `"basis":"b",` + cursor + `}}`, head + `"doubt":"` + brokenForeignKey + `",` + cursor + `}}`},

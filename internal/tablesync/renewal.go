@@ -43,7 +43,10 @@ func findBase(ctx context.Context, renewer plugins.Renewer) (baseVersion, error)
 		if err != nil {
 			return baseVersion{}, err
 		}
-		r := parseRecord(stored)
+		r, err := parseRecord(stored)
+		if err != nil {
+			return baseVersion{}, err
+		}
 		if r.Position == nil {
 			continue
 		}
@@ -197,7 +200,10 @@ func distrust(ctx context.Context, renewer plugins.Renewer, name string) error {
 		return err
 	}
 	stored, _, err := versions[at].Load(ctx)
-	r := parseRecord(stored)
+	if err != nil {
+		return err
+	}
+	r, err := parseRecord(stored)
 	if err != nil || r.Position == nil {
 		return err
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -63,15 +64,16 @@ func Attach(writer plugins.Writer, o Options) (*Run, error) {
 		return nil, nil
 	}
 	r := &Run{Target: target, o: o, isSync: target.info().IsOn}
-	switch {
-	case o.Plan.Sync != nil:
-		if err := json.Unmarshal(o.Plan.Sync, &r.plan); err != nil {
-			return nil, fmt.Errorf("read the plan of the sync: %w", err)
-		}
-	case r.isSync:
-		r.plan = planOfRelease040(o.Plan, target.info())
-	default:
-		return nil, nil
+	var err error
+	stored := o.Plan.Sync
+	if stored == nil && r.isSync {
+		stored, err = upgrade.SyncPlanOfSurvey(o.Plan.Survey, target.info().Table)
+	}
+	if stored == nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(stored, &r.plan); err != nil {
+		return nil, fmt.Errorf("read the plan of the sync: %w", err)
 	}
 	if !r.isSync {
 		return r, nil
@@ -101,9 +103,9 @@ func Attach(writer plugins.Writer, o Options) (*Run, error) {
 // IsSync reports whether the run is a sync.
 func (r *Run) IsSync() bool { return r != nil && r.isSync }
 
-// isOwn reports whether this run has claimed the target. weft 0.4.0 did not store the time in SQL databases.
+// isOwn reports whether this run has claimed the target.
 func (r *Run) isOwn(now *loadedRecord) bool {
-	return r.isNamedBy(now.Run) && (now.Planned.Equal(r.o.Plan.Created) || now.Planned.IsZero() && r.plan.isOfRelease040)
+	return r.isNamedBy(now.Run) && (now.Planned.Equal(r.o.Plan.Created) || now.Planned.IsZero() && r.plan.HasLooseClaim)
 }
 
 // isNamedBy takes the run of a record.
@@ -215,7 +217,7 @@ func (r *Run) Confirm(ctx context.Context) error {
 	switch {
 	case err != nil || r.isOwn(&now):
 		return err
-	case (r.info().CommitsRecord || r.plan.isOfRelease040 && now.exists && now.Run == "") && !r.isOvertaken(&now):
+	case (r.info().CommitsRecord || r.plan.HasLooseClaim && now.exists && now.Run == "") && !r.isOvertaken(&now):
 		return nil // the record cannot name this run yet
 	}
 	return r.lostError(&now)
@@ -244,7 +246,7 @@ func (r *Run) Finish(ctx context.Context, units iter.Seq[plugins.Manifest]) erro
 		}
 	}
 	return r.update(ctx, func(now *loadedRecord) (err error) {
-		isOpen := r.isOwn(now) && (now.IsUnfinished || r.plan.isOfRelease040)
+		isOpen := r.isOwn(now) && (now.IsUnfinished || r.plan.HasLooseClaim)
 		if !isOpen && !r.needsNoClaim(now) {
 			return nil
 		}

@@ -100,8 +100,8 @@ func isDateNear(number string, year int) bool {
 	return number[0] == '1' && (len(number) == 10 || len(number) == 13)
 }
 
-// repeats reports whether the run selects its rows as another day has done, whatever its own day is. A record of weft
-// 0.5.0 has no digest.
+// repeats reports whether the run selects its rows as another day has done, whatever its own day is. other is empty
+// if the selection of that day is unknown.
 func (s *selection) repeats(other string) bool {
 	return s.Digest == other || s.Digest == allRows || !s.HasDate && (other == "" || other == allRows)
 }

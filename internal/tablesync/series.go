@@ -56,24 +56,29 @@ func (t Target) nameOfDay(series rowsync.Series) string {
 	return series.Name + " of " + t.info().Name
 }
 
+// loadDay returns the record of one day.
+func loadDay(ctx context.Context, series rowsync.Series, name string) (loadedRecord, error) {
+	return loadFrom(ctx, dayStore{load: series.LoadRecord, name: name})
+}
+
 // otherDays yields the newest days with a record, without the own one. onlyLater leaves out those before it.
 func otherDays(ctx context.Context, series rowsync.Series, onlyLater bool) iter.Seq2[recordedDay, error] {
 	return func(yield func(recordedDay, error) bool) {
 		count := 0
 		for day, err := range series.Days(ctx) {
-			var stored plugins.SyncRecord
+			var r loadedRecord
 			switch {
 			case err != nil:
 			case count == maxRecordsOfSeries || onlyLater && day.Order <= 0:
 				return
 			case day.Order != 0:
-				stored, err = series.LoadRecord(ctx, day.Name)
+				r, err = loadDay(ctx, series, day.Name)
 			}
 			if err != nil {
 				yield(recordedDay{}, err)
 				return
 			}
-			if r := parseRecord(stored); r.Source != nil && !isMistyped(series, day.Name, r.Planned) {
+			if r.Source != nil && !isMistyped(series, day.Name, r.Planned) {
 				count++
 				if !yield(recordedDay{Day: day, record: r.record}, nil) {
 					return
@@ -88,7 +93,7 @@ func isMistyped(series rowsync.Series, name string, written time.Time) bool {
 	return !written.IsZero() && series.IsAfter(name, written) && !series.IsAfter(series.Name, time.Now())
 }
 
-// hasSameBasis reports whether two syncs by log have had the same source and condition. weft 0.5.0 has stored that too.
+// hasSameBasis reports whether two syncs by log have had the same source and condition. It needs no digest of their selections.
 func hasSameBasis(a, b *Position) bool {
 	return a != nil && b != nil && a.Fingerprint != "" && a.Fingerprint == b.Fingerprint
 }

@@ -103,12 +103,16 @@ func (c *listedCursor) edit(ctx context.Context, entry string, change func(*reco
 	if err != nil {
 		return err
 	}
-	r := parseRecord(plugins.SyncRecord{Text: text})
+	r, err := parseRecord(plugins.SyncRecord{Text: text})
+	if err != nil {
+		return err
+	}
 	if r.Position == nil || r.Position.Log.Stream != c.name {
 		return ErrStreamFenced
 	}
+	before := r.marshal()
 	change(&r.record)
-	if r.marshal() == text {
+	if r.marshal() == before {
 		return nil
 	}
 	_, err = c.list.Update(ctx, entry, r.marshal())

@@ -9,11 +9,12 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // recordsTable has a row for each table of its database that weft has created or synced. The row with the largest
-// value in planned counts. weft 0.4.0 had the time of the run's plan there, and neither record nor design.
+// value in planned counts.
 const recordsTable = "weft_tables"
 
 var abilities = plugins.SyncAbilities{WithKey: plugins.SyncReplace, WithoutKey: plugins.SyncReplace, AddsVersions: true}
@@ -46,7 +47,7 @@ type listedTable struct {
 	id      string
 	version int64 // 0 if it has none
 	text    string
-	// made is a migration.Stored, or madeByUser. It is empty for a table of weft 0.4.0.
+	// made is a migration.Stored, or madeByUser. It is empty if it is unknown who has made the table.
 	made string
 }
 
@@ -92,7 +93,7 @@ func (l *listedTable) setRow(row []string) {
 // createdVersion is that of the row which lists a new table, before it has a record.
 const createdVersion = 1
 
-// createRecordsTable also adds the columns that the table of weft 0.4.0 lacks.
+// createRecordsTable also adds the columns that an existing table lacks.
 func (w *writer) createRecordsTable(ctx context.Context) error {
 	list, err := w.findTable(ctx, recordsTable)
 	switch { // the tables of a run may send these at the same time
@@ -100,8 +101,10 @@ func (w *writer) createRecordsTable(ctx context.Context) error {
 	case list == nil:
 		err = w.send(ctx, []byte("CREATE TABLE IF NOT EXISTS "+recordsTable+" (name String, id String, planned Int64, record String, design String) "+
 			"ENGINE = ReplacingMergeTree(planned) ORDER BY (name, id)"), url.Values{})
-	case indexOf(list.columns, "design") < 0:
-		err = w.send(ctx, []byte("ALTER TABLE "+recordsTable+" ADD COLUMN IF NOT EXISTS record String, ADD COLUMN IF NOT EXISTS design String"), url.Values{})
+	default:
+		if alter := upgrade.RecordTableOfClickHouse(recordsTable, func(name string) bool { return indexOf(list.columns, name) >= 0 }); alter != "" {
+			err = w.send(ctx, []byte(alter), url.Values{})
+		}
 	}
 	return err
 }

@@ -7,11 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -56,15 +56,13 @@ func unlessMissing(err error) error {
 	return err
 }
 
-// recordIn returns the record in a property. weft 0.4.0 stored only the number of rows.
+// recordIn returns the record in a property.
 func recordIn(t *metastore.Table, key string) string {
-	if rows, err := strconv.ParseInt(t.Parameters[key], 10, 64); err == nil {
-		return recordOfRelease040(rows)
+	if record, isConverted := upgrade.RecordInHiveProperty(t.Parameters[key]); isConverted {
+		return record
 	}
 	return string(metastore.ReadLongProperty(t.Parameters, key))
 }
-
-func recordOfRelease040(rows int64) string { return fmt.Sprintf(`{"rows":%d}`, rows) }
 
 // recordStatement stores a record.
 func (w *writer) recordStatement(text string) string {
@@ -117,7 +115,7 @@ func (w *writer) beginSync(ctx context.Context, op plugins.Op) error {
 	if err != nil {
 		return err
 	}
-	record := recordOfRelease040(what.Rows)
+	record := upgrade.RecordOfRows(what.Rows)
 	if op.Record != nil {
 		record = op.Record.New
 	}

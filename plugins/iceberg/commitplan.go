@@ -27,9 +27,9 @@ type commitPlan struct {
 	Folding *stagedChange `json:"folding,omitempty"`
 	// Digest is that of the rows after a sync; nil if it is unknown.
 	Digest *rowDigest `json:"digest,omitempty"`
-	// OldRecord is set in a sync of weft 0.4.0. Later ones get record from their operation.
-	OldRecord *storedRecord `json:"claim,omitempty"`
-	record    *plugins.RecordChange
+	// PlannedRecord is nil unless the stored plan brings its record. Otherwise record comes from the operation.
+	PlannedRecord *storedRecord `json:"claim,omitempty"`
+	record        *plugins.RecordChange
 }
 
 // stagedChange is what one snapshot does.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/lake"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,14 +25,16 @@ type storedRecord struct {
 	Record   json.RawMessage `json:"record,omitempty"`
 	// Digest is that of the rows in Snapshot; nil if it is unknown.
 	Digest *rowDigest `json:"digest,omitempty"`
-	recordOfRelease040
 }
 
-// recordOfRelease040 has the fields that weft 0.4.0 stored in place of Record. The engine knows them.
-type recordOfRelease040 struct {
-	Planned  json.RawMessage `json:"planned,omitempty"`
-	Mark     json.RawMessage `json:"mark,omitempty"`
-	Position json.RawMessage `json:"position,omitempty"`
+// UnmarshalJSON implements json.Unmarshaler.
+func (r *storedRecord) UnmarshalJSON(data []byte) error {
+	type plain storedRecord
+	err := json.Unmarshal(data, (*plain)(r))
+	if err == nil && r.Record == nil && r.Run != 0 {
+		r.Record, err = upgrade.RecordInIcebergProperty(data)
+	}
+	return err
 }
 
 func storedIn(m *metadata) (r storedRecord) {
@@ -41,12 +44,7 @@ func storedIn(m *metadata) (r storedRecord) {
 	return r
 }
 
-func (r storedRecord) text() string {
-	if r.Record == nil && r.Run != 0 {
-		return jsonOf(r.recordOfRelease040)
-	}
-	return string(r.Record)
-}
+func (r storedRecord) text() string { return string(r.Record) }
 
 func (r storedRecord) properties() map[string]string {
 	return map[string]string{recordProperty: jsonOf(r)}
@@ -141,8 +139,8 @@ func (w *writer) SwapRecord(ctx context.Context, c plugins.RecordChange) error {
 
 // nextRecord returns the record that a commit stores; nil if it has none.
 func (w *writer) nextRecord(ctx context.Context, plan *commitPlan, addsSnapshot bool) (*storedRecord, error) {
-	if plan.OldRecord != nil || plan.record == nil {
-		return plan.OldRecord, nil
+	if plan.PlannedRecord != nil || plan.record == nil {
+		return plan.PlannedRecord, nil
 	}
 	if w.config.syncs() {
 		old, err := w.stored(ctx, w.design.base)

@@ -211,7 +211,11 @@ func (m *mirror) readList(ctx context.Context, list string) (texts map[sqlconn.T
 func (m *mirror) readRecords(ctx context.Context) error {
 	texts, err := m.readList(ctx, sqldb.SyncedTable)
 	for i, t := range m.tables {
-		m.tables[i].stored = tablesync.StandingOf(texts[t.target], func(entry string) string { return texts[sqlconn.Table{Schema: t.target.Schema, Name: entry}] })
+		stored, refusal := tablesync.StandingOf(texts[t.target], func(entry string) string { return texts[sqlconn.Table{Schema: t.target.Schema, Name: entry}] })
+		if refusal != nil {
+			return refusal
+		}
+		m.tables[i].stored = stored
 	}
 	return err
 }

@@ -91,7 +91,8 @@ func (c *cutover) findVanishedOriginals(ctx context.Context, records map[sqlconn
 	}
 	originals := map[sqlconn.Table]string{}
 	for table, text := range records {
-		if tablesync.StandingOf(text, func(string) string { return "" }).KeepsTypes {
+		// The record of a newer weft belongs to another job.
+		if stored, err := tablesync.StandingOf(text, func(string) string { return "" }); err == nil && stored.KeepsTypes {
 			originals[table] = text
 		}
 	}

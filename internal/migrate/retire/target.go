@@ -94,7 +94,9 @@ func (d *database) retire(ctx context.Context, db *sqldb.Database) (items []Item
 			continue
 		}
 		item := Item{Where: "target", What: "record", Name: "table " + t.String() + " of " + addressOf(db)}
-		switch owner := tablesync.OwnerOf(records[t]); {
+		switch owner, err := tablesync.OwnerOf(records[t]); {
+		case err != nil:
+			return nil, err
 		case owner.HasAppends:
 			item.Stays = hasPosition
 		case slices.Contains(d.LaterTargets, t.String()), slices.Contains(d.LaterTargets, t.Name):

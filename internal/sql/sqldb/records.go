@@ -27,7 +27,7 @@ func (db *Database) ReadRecord(ctx context.Context, entry string) (string, error
 // Only names count, so that the list holds in a restored backup too.
 const SyncedTable = "_weft_synced"
 
-// emptyRecord stands for a row without a text. weft 0.4.0 wrote one when it took a table over.
+// emptyRecord stands for a row without a text, because "" says that there is no row.
 const emptyRecord = "{}"
 
 // LoadRecord returns the record of the table. isOwn says that a plan has already found that weft has created the table.

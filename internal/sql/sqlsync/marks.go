@@ -2,12 +2,10 @@ package sqlsync
 
 import (
 	"context"
-	"crypto/sha256"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -15,13 +13,13 @@ func canTakeMarks(c plugins.Column) bool {
 	return c.Nullable && (c.Kind == plugins.KindDatetime || c.Kind == plugins.KindTimestamp)
 }
 
-// findOldMarkColumns notes the unwritten columns in which weft 0.4.0 has marked deleted rows. It gave each a row of SyncedTable.
+// findOldMarkColumns notes the unwritten columns with marks of deleted rows that have a row of SyncedTable, and are not in the record.
 func (sy *Syncer) findOldMarkColumns(ctx context.Context, conn sqldb.Catalog, t *sqldb.Table, target []plugins.Column) error {
 	for _, c := range t.Columns {
 		if !canTakeMarks(c.Column) || slices.ContainsFunc(target, func(written plugins.Column) bool { return written.Name == c.Name }) {
 			continue
 		}
-		entry := fmt.Sprintf("_weft marks %x", sha256.Sum256([]byte(sy.Target.Name+"\x00"+strings.ToLower(c.Name))))
+		entry := upgrade.RecordEntryOfMarks(sy.Target.Name, c.Name)
 		rows, err := sy.db.IfExists(conn, sy.OwnTable(sqldb.SyncedTable)).Query(ctx, sy.InOwnTable(sqldb.SyncedTable, "SELECT 1 FROM {} WHERE {name} = ?"), entry)
 		if err != nil && !sy.System.IsTableMissing(err) {
 			return sy.System.WrapError("read "+sqldb.SyncedTable, err)

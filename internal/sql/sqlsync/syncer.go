@@ -23,7 +23,7 @@ type Syncer struct {
 
 	// PlanComparison sets these.
 	newKey         []string // the key by which later syncs will compare a new table
-	oldMarkColumns []string // the columns in which weft 0.4.0 has marked deleted rows
+	oldMarkColumns []string // see findOldMarkColumns
 }
 
 // NewSyncer returns the syncer of a writer's table, and gives that writer its steps. It does no I/O.

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -292,7 +293,7 @@ func (w *Writer) apply(ctx context.Context, s sqldb.Session, do string, d opData
 		return w.resumeTriggers(ctx)
 	case opValidateKeys:
 		return w.DB.ValidateKeys(ctx)
-	case opPosition:
+	case upgrade.SyncOpOfPosition:
 		return nil
 	case sqlmigrate.OpSequences:
 		return w.Migrator.MoveSequences(ctx, s)
@@ -357,6 +358,3 @@ var changesOnlyTables = lazyregexp.New(`(?i)^\s*(truncate|delete|analyze)\s`)
 func mayAlterSession(statement string) bool {
 	return !changesOnlyTables().MatchString(statement) || sqltext.HasSeveralStatements(statement)
 }
-
-// opPosition stored the position in the commit plans of weft 0.4.0. Now the engine does that after the last operation.
-const opPosition = "position"

@@ -109,8 +109,8 @@ func (t Table) chooseReader() (State, Action) {
 		why = Because(NoStream, "a stream would cost more than it saves")
 	case in.Stream == EndlessStream && maintenance != nil:
 		why = Because(NeedsRun, "its partitions have changed")
-	case in.Stored.IsOldFormat:
-		why = Because(NeedsRun, "its position is of weft 0.4.0")
+	case in.Stored.IsSourceUnknown:
+		why = Because(NeedsRun, "its record does not name its source yet")
 	default:
 		return CatchingUp, Action{Do: Stream, Maintenance: maintenance}
 	}

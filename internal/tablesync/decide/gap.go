@@ -59,7 +59,7 @@ func (t Table) gapInLog() Reason {
 	return Because(Unordered, s.Unordered)
 }
 
-// changedDigest compares two descriptions of a source table. The positions of weft 0.4.0 have no Dependencies.
+// changedDigest compares two descriptions of a source table. Stored Dependencies that are unknown count as unchanged.
 func changedDigest(stored, now cdc.TableState) Reason {
 	switch {
 	case stored.Definition != now.Definition:

@@ -68,8 +68,8 @@ type Position struct {
 	DirtyRowsTried time.Time
 	// HasStaleColumns says that the target may have columns that the source has dropped.
 	HasStaleColumns bool
-	// IsOldFormat says that only a run can change the record, because weft 0.4.0 has written it.
-	IsOldFormat bool
+	// IsSourceUnknown says that the record does not name the source of the rows. Only a run can store that.
+	IsSourceUnknown bool
 	// MayOverlap says that the table has no key, and that its rows may include changes after At.
 	MayOverlap bool
 }

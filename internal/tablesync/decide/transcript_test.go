@@ -167,7 +167,7 @@ func (l line) event(t *testing.T) Event {
 func (l line) inspected() Inspected {
 	stored := Position{At: cdc.Position(l.text("at", "p1")), Invalid: Because(InvalidPosition, l.text("invalid", "")), IsInStream: l.has("in-stream"),
 		IsOfJob: !l.has("other-job"), Fingerprint: "f1", DirtyRowsTried: l.ago("dirty-tried", ""),
-		HasStaleColumns: l.has("stale"), IsOldFormat: l.has("old-format"), MayOverlap: l.has("may-overlap"),
+		HasStaleColumns: l.has("stale"), IsSourceUnknown: l.has("unknown-source"), MayOverlap: l.has("may-overlap"),
 		Source: cdc.TableState{Definition: "d1", Storage: "s1", Dependencies: "t1", Partitioning: partitions(l.text("had-days", ""))}}
 	stored.Audit = audit.State{Repairs: !l.has("old-mirror"), Proved: l.ago("compared", "1h"), Pass: audit.Pass{Began: l.ago("pass-began", "")},
 		NeedsComparison: l.text("needs-comparison", "")}

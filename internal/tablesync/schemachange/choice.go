@@ -22,7 +22,7 @@ type Choice struct {
 	// Column is the name in the target. It is empty if the key has matched a column only in an earlier run.
 	Column string `json:"column,omitempty"`
 	Type   string `json:"type,omitempty"`
-	// Key is that of the entry. It is empty if weft 0.5.0 has stored the choice, or if another setting has made it.
+	// Key is that of the entry. It is empty if it is unknown, or if another setting has made the choice.
 	Key string `json:"key,omitempty"`
 	// IsByType says that the key is a type of the source. Such a choice ends when the column gets another one.
 	IsByType bool `json:"by_type,omitempty"`

@@ -15,7 +15,7 @@ func (r Request) NeedsTextForCodes(want Column) bool {
 		values := r.Parse(c.Type)
 		return isExact(values) && values.Scale == 0
 	}
-	// weft 0.7.0 has stored the wanted text, and has left the integer.
+	// The design may have the text already, while the integer was left in the table.
 	return made != nil && have != nil && isWhole(have) && (isWhole(made) || made.Left != "")
 }
 

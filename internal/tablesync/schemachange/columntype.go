@@ -88,7 +88,7 @@ var limitedText = lazyregexp.New(`^(varchar|character varying)\(\d+\)$`)
 
 var sizes = lazyregexp.New(`\(\d[\d, ]*\)?`)
 
-// keepFormerType lets a column want the type that an earlier release has given it, until the user asks for the better one.
+// keepFormerType lets a column want its former type if it has that, until the user asks for the better one.
 func (p *planner) keepFormerType(have Column, made, want *Column) {
 	if want.Former == "" || want.Former == want.Type || p.Rebuild || want.Choice.IsAuto || want.Choice.Type != "" {
 		return
@@ -109,7 +109,7 @@ func HasOddArrays(source plugins.Column) bool {
 	return source.Kind == plugins.KindString && source.List == nil && strings.HasSuffix(source.SourceType, "[]")
 }
 
-// BetterType describes a column that keeps the type of an earlier release.
+// BetterType describes a column that keeps its former type.
 func (r Request) BetterType(column, typ, better string) plugins.BetterType {
 	t := plugins.BetterType{Column: column, Type: typ, Better: better}
 	t.Hint, t.Advice = r.retypeHint().Fields()

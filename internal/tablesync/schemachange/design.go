@@ -37,7 +37,7 @@ type Column struct {
 
 	// The rest is set only in a wanted design.
 
-	// Former is the type that weft 0.5.0 gave the column, if that differs. An existing column keeps it until the user asks.
+	// Former is another type that weft has once chosen for such a column. An existing column keeps it until the user asks.
 	Former string `json:"-"`
 	// Choice is what the setting types says about the column.
 	Choice Choice `json:"-"`

@@ -67,7 +67,7 @@ type Plan struct {
 	Ignored []string `json:"ignored,omitempty"`
 	// Made is what the target stores for the next run; nil if the table is the user's.
 	Made *Table `json:"made,omitempty"`
-	// BetterTypes are the columns that keep the type of an earlier release.
+	// BetterTypes are the columns that keep their former types.
 	BetterTypes []plugins.BetterType `json:"better_types,omitempty"`
 	// Findings name the types that the job asks for, and that the table does not get.
 	Findings []plugins.Finding `json:"-"`
