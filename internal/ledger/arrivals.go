@@ -10,7 +10,7 @@ import (
 
 const arrivalsPerPage = 1024
 
-// Arrival says with which load a file has reached the target. It is zero for a file that weft 0.8.0 has loaded.
+// Arrival says with which load a file has reached the target. It is zero if that is unknown.
 type Arrival struct {
 	// Part, LogicalDate, Run and Planned are copied from the Load that has brought the file.
 	Part        string    `json:"part,omitempty"`

@@ -15,7 +15,7 @@ const (
 	maxAlike = 32
 )
 
-// FileRecord is what the list knows about the content at a path. weft 0.8.0 has stored none.
+// FileRecord is what the list knows about the content at a path. A loaded file may have none.
 type FileRecord struct {
 	File
 	checksum.Content

@@ -30,7 +30,7 @@ func (l *Load) RowsLeft() int64 {
 }
 
 // HasOtherFilterThan reports whether a load selects its rows in another way than an earlier one. Another date is no other
-// filter. The Series decides for an entry that has no Filter only because an earlier release has stored it.
+// filter. The Series decides for an entry whose Filter is empty only because it is unknown.
 func (l *Load) HasOtherFilterThan(earlier *Load) bool {
 	return l.Filter != earlier.Filter && l.Series != earlier.Series
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 )
 
 // Another run learns in one of three ways whether the master of a load is alive:
@@ -63,6 +64,20 @@ func (w Watch) IsRunning(ctx context.Context, l *Load) (bool, error) {
 		return w.awaitHeartbeat(ctx, l)
 	}
 	return w.mayRunWithoutLease(ctx, l), nil
+}
+
+// mayRunWithoutLease judges a master on another machine that has neither a session to be seen nor a lease. A master takes its
+// lease before its rows become visible, so it does no harm to end it. Package upgrade knows the exception.
+func (w Watch) mayRunWithoutLease(ctx context.Context, l *Load) bool {
+	if w.Database != nil && w.Database.SeesAllSessions(ctx) {
+		return false
+	}
+	age := time.Since(l.Changed).Abs()
+	if l.State == Committing && age < Lease {
+		return true
+	}
+	// A retry takes the load over, and fences the earlier try.
+	return l.IsDirect && l.Run != w.Run && age < upgrade.LedgerLoadWithoutLease
 }
 
 // heartbeat identifies the last sign of life of a master.
@@ -165,7 +180,6 @@ func (l Ledger) Renew(ctx context.Context, id string, holder *Holder) error {
 		if !entry.IsHeldBy(holder) {
 			return ErrLeaseLost
 		}
-		entry.Holder.Lease = Lease // weft 0.7.0 drops it when it writes the head
 		entry.Holder.Beats++
 		h.Number++
 		return nil

@@ -65,16 +65,16 @@ type Load struct {
 	// Filter is a digest of the conditions, the query and the limit, without their dates. It is empty if the job has none.
 	Filter string `json:"filter,omitempty"`
 	// Dates has the dates in those settings. DatedSource is a digest of the job's name and of what it reads for these dates,
-	// without options such as an encoding. Both are empty if there is no date, and in entries of weft 0.7.0.
+	// without options such as an encoding. Both are empty if there is no date, or if they are unknown.
 	Dates       string `json:"dates,omitempty"`
 	DatedSource string `json:"dated_source,omitempty"`
 	// HasFiles says that the source is files or a partition. Reading it again brings the same old rows.
 	HasFiles bool `json:"files,omitempty"`
-	// Files is a digest of the files of an append, and of their versions. weft 0.9.0 has not stored it.
+	// Files is a digest of the files of an append, and of their versions. It is empty if they are unknown.
 	Files string `json:"appended_files,omitempty"`
 	// Local is zero unless the source is on the run's machine: in its files, or in a server at localhost.
 	Local LocalSource `json:"local,omitzero"`
-	// Source is nil unless a native job loads a part that it names from tables of a database. weft 0.8.0 has not stored it.
+	// Source is nil unless a native job loads a part that it names from tables of a database. Even then it may be unknown.
 	Source *SourceTables `json:"source,omitempty"`
 	// Writes is a digest of the transforms and of the writer's settings.
 	Writes string `json:"writes"`
@@ -102,7 +102,7 @@ type Load struct {
 	// HasBegunCommit says that some try has come so far. The target may have its rows, although a later try has begun again.
 	HasBegunCommit bool `json:"begun_commit,omitempty"`
 	// IsUntouched says that the master has ended before it has prepared the target, so no row is from this plan.
-	// weft 0.8.0 has not stored it.
+	// It is false if that is unknown.
 	IsUntouched bool `json:"untouched,omitempty"`
 	// HasRestarted says that --give-up has started this run id again. A repeated command must not do that a second time.
 	HasRestarted bool `json:"restarted,omitempty"`

@@ -30,9 +30,9 @@ func (f File) versionKey() string { return Digest(path.Base(f.Path), fmt.Sprint(
 type LoadedFiles struct {
 	// versions has the versionKey for each PathKey, and paths the reverse. The text of a forgotten file is empty.
 	versions, paths pageTree
-	// arrivals has the Arrival for each PathKey, and notes has the facts about parts and inboxes. weft 0.8.0 has neither.
+	// arrivals has the Arrival for each PathKey, and notes has the facts about parts and inboxes. They may lack a file.
 	arrivals, notes pageTree
-	// records has the FileRecord for each PathKey, and alike the paths for each Content.Head. weft 0.8.0 has neither.
+	// records has the FileRecord for each PathKey, and alike the paths for each Content.Head. They may lack a file.
 	records, alike pageTree
 }
 

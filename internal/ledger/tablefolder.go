@@ -5,10 +5,9 @@ import (
 	"errors"
 	"io/fs"
 	"path"
-	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 )
 
 // TableFolder is a Store near the files of a table. In Hadoop a star also matches hidden names, so its texts are at another
@@ -19,8 +18,8 @@ import (
 //
 //	<Dir>/.head/.v-000001/.d/.d/.d/.<name>.v-000042     the mark is a folder
 //
-// weft 0.7.0 has written the layout of Folder. The mark takes the place of the next revision of its head. So that release
-// fails from then on, and begins no second ledger. The first change moves its texts; see releasedfolder.go.
+// A ledger may still have the layout of Folder. The mark then takes the place of the next revision of its head, so a writer of
+// that layout fails from then on, and begins no second ledger. The first change lets package upgrade move the texts.
 //
 // A TableFolder is not safe for concurrent use.
 type TableFolder struct {
@@ -45,8 +44,8 @@ type layout struct {
 	newest int64
 	// texts is the folder that the mark names; "" if there is no mark.
 	texts string
-	// released names the texts that have files in the layout of Folder. The head is the last one.
-	released []string
+	// apart names the texts that have files in the layout of Folder. The head is the last one.
+	apart []string
 	// entries is the listing of the folder of the ledger.
 	entries []fsys.Info
 }
@@ -55,6 +54,13 @@ func isMark(e fsys.Info) bool { return e.Dir || e.Size == 0 }
 
 func (f *TableFolder) filesIn(texts, name string) textFiles {
 	return textFiles{dir: texts, names: fsys.Series("."+name) + revisions, written: &f.written}
+}
+
+// filesApart names the files that a text has in the layout of Folder.
+func (f *TableFolder) filesApart(name string) textFiles {
+	files := f.filesOf(name)
+	files.skips = func(e fsys.Info) bool { return !upgrade.IsLedgerRevision(name, e) }
+	return files
 }
 
 // readLayout also updates f.texts.
@@ -72,11 +78,6 @@ func (f *TableFolder) readLayoutFrom(ctx context.Context, entries []fsys.Info) (
 		return found, err
 	}
 	found.entries = entries
-	for _, e := range entries {
-		if name, isHidden := strings.CutPrefix(e.Name, "."); isHidden && e.Dir && name != headName {
-			found.released = append(found.released, name)
-		}
-	}
 	head := f.filesOf(headName).dir
 	if entries, err = f.list(ctx, head); err != nil {
 		return found, err
@@ -91,10 +92,8 @@ func (f *TableFolder) readLayoutFrom(ctx context.Context, entries []fsys.Info) (
 			found.texts = f.Dir
 		}
 	}
-	if slices.ContainsFunc(entries, func(e fsys.Info) bool { return !isMark(e) }) {
-		found.released = append(found.released, headName)
-	}
-	if len(found.released) == 0 {
+	found.apart = upgrade.LedgerTextsApart(found.entries, entries)
+	if len(found.apart) == 0 {
 		f.texts = found.texts
 	}
 	return found, nil
@@ -119,8 +118,8 @@ func (f *TableFolder) get(ctx context.Context, name string, entries []fsys.Info)
 		}
 	}
 	found, err := f.readLayoutFrom(ctx, entries)
-	if err == nil && len(found.released) > 0 { // a move writes the new file before it removes the old one
-		if text, revision, err = f.read(ctx, f.releasedFilesOf(name)); err == nil {
+	if err == nil && len(found.apart) > 0 { // a move writes the new file before it removes the old one
+		if text, revision, err = f.read(ctx, f.filesApart(name)); err == nil {
 			found, err = f.readLayout(ctx)
 		}
 	}
@@ -128,7 +127,7 @@ func (f *TableFolder) get(ctx context.Context, name string, entries []fsys.Info)
 		return text, revision, err
 	}
 	files := f.filesIn(found.texts, name)
-	if found.texts == f.Dir && len(found.released) == 0 && files.names.Newest(found.entries) > 0 {
+	if found.texts == f.Dir && len(found.apart) == 0 && files.names.Newest(found.entries) > 0 {
 		files.listed = found.entries
 	}
 	if moved, newer, err := f.read(ctx, files); newer > 0 || err != nil {
@@ -155,7 +154,7 @@ func (f *TableFolder) Put(ctx context.Context, name, text string, revision int64
 // prepare returns the folder of the texts, which it creates and fills if needed.
 func (f *TableFolder) prepare(ctx context.Context, hasExisted bool) (texts string, _ error) {
 	found, err := f.readLayout(ctx)
-	if err == nil && hasExisted && found.texts == "" && len(found.released) == 0 {
+	if err == nil && hasExisted && found.texts == "" && len(found.apart) == 0 {
 		return "", ErrChanged
 	}
 	if err == nil && found.texts == "" {
@@ -166,13 +165,22 @@ func (f *TableFolder) prepare(ctx context.Context, hasExisted bool) (texts strin
 	if err != nil {
 		return "", err
 	}
-	if found.texts == "" { // weft 0.7.0 has taken that number
+	if found.texts == "" { // a writer of the other layout has taken that number
 		return "", ErrChanged
 	}
 	if err := f.makeFolders(ctx, found.texts); err != nil {
 		return "", err
 	}
-	return found.texts, f.moveReleased(ctx, found)
+	return found.texts, upgrade.MoveLedgerTexts(ctx, f.FS, f.Dir, found.apart, func(name string) error {
+		text, revision, err := f.read(ctx, f.filesApart(name))
+		if revision > 0 && err == nil {
+			err = f.write(ctx, f.filesIn(found.texts, name), text, revision)
+		}
+		if errors.Is(err, ErrChanged) { // another run has moved it
+			return nil
+		}
+		return err
+	})
 }
 
 // mark creates the mark with a number, unless that is taken.

@@ -65,7 +65,7 @@ func (r recordFields) convertFrom040() {
 		return
 	}
 	position := recordFields{}
-	for _, name := range []string{"doubt", "basis", "newest", "log", "definition", "storage", "compared"} {
+	for _, name := range []string{"doubt", "basis", "newest", "log", "definition", "storage", "dependencies", "compared"} {
 		if value, exists := r[name]; exists {
 			position[name] = value
 			delete(r, name)

@@ -25,7 +25,7 @@ type column struct {
 	name, typeName string
 	// source is DEFAULT, MATERIALIZED, ALIAS, EPHEMERAL or empty. expression follows that word.
 	source, expression, comment string
-	// former is the other type that weft 0.5.0 gave a wanted column, without Nullable. choice is that of the setting types.
+	// former is schemachange.Column.Former of a wanted column, without Nullable. choice is that of the setting types.
 	former string
 	choice schemachange.Choice
 	// isMeasured says that the type of a wanted column follows from its values.

@@ -111,7 +111,7 @@ func (w *writer) noteFeeds(ctx context.Context) error {
 // hasReplacedFeeds reports whether the last load has replaced the same targets, or was killed while it did so.
 func (w *writer) hasReplacedFeeds(ctx context.Context) (bool, error) {
 	row, err := w.askList(ctx, "SELECT record FROM %s ORDER BY planned DESC LIMIT 1", w.recordRows(feedsID))
-	if reason := plugins.ReasonOf(err); reason == plugins.ReasonNotFound || reason == plugins.ReasonSchema { // weft 0.4.0 had no such column
+	if reason := plugins.ReasonOf(err); reason == plugins.ReasonNotFound || reason == plugins.ReasonSchema { // the table or its column is missing
 		return false, nil
 	}
 	return slices.Equal(row, []string{w.replacedFeeds()}), err

@@ -52,7 +52,7 @@ func (s *ledgerStore) Get(ctx context.Context, name string) (string, int64, erro
 	row, err := s.writer.askList(ctx, "SELECT planned, record FROM %s ORDER BY planned DESC LIMIT 1", ledgerRows(name))
 	s.hasTable = err == nil
 	switch reason := plugins.ReasonOf(err); {
-	case reason == plugins.ReasonNotFound, reason == plugins.ReasonSchema: // weft 0.4.0 has made the table without that column
+	case reason == plugins.ReasonNotFound, reason == plugins.ReasonSchema: // the table or its column is missing
 		return "", 0, nil
 	case len(row) != 2:
 		return "", 0, ledger.UnusableIfDenied(err)

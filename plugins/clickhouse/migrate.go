@@ -171,8 +171,8 @@ func (m *migrator) setWanted(key []string) {
 	m.driver.SetWanted(outline(m.wanted, key))
 }
 
-// findMade also judges a table of weft 0.4.0, which listed those that it had created and those that it had taken over
-// alike. Such a table is weft's if it has the key and the types that weft would give it.
+// findMade also judges a listed table whose maker is unknown. Such a table is weft's if it has the key and the types that
+// weft would give it.
 func (m *migrator) findMade() *schemachange.Stored {
 	r := m.driver
 	differs := func(want schemachange.Column) bool {

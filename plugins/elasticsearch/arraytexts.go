@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
-// Released versions have written arrays as texts, and have not noted that. So the documents must tell.
+// An index may have arrays as texts, their former type, without a note that says so. Then the documents must tell.
 
 // arrayText matches an array as PostgreSQL spells it.
 var arrayText = lazyregexp.New(`(?s)^(\[[-\d:\[\]]+\]=)?\{.*\}$`)
@@ -30,7 +30,7 @@ func (x *index) sampleSize() int {
 // mayHaveArrayTexts searches the indices behind the name of the job. It is true if the server cannot tell.
 func (w *writer) mayHaveArrayTexts(ctx context.Context, list []*index, name string) (bool, error) {
 	mayBeSynced := func(x *index) bool {
-		synced := x.notedFields(syncedFieldsKey) // older versions have noted none
+		synced := x.notedFields(syncedFieldsKey) // nil if they are unknown
 		return recordOf(x) != "" && (synced == nil || slices.Contains(synced, name))
 	}
 	if slices.ContainsFunc(list, mayBeSynced) { // such a field keeps its form while it is empty

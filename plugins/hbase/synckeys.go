@@ -19,7 +19,7 @@ func (l *layout) distinctKey() (key []int) {
 	if !l.showsValues() && l.keyCells() == nil {
 		return nil
 	}
-	if l.config.sourceKey == nil || !l.showsValues() { // the records of earlier releases have this order
+	if l.config.sourceKey == nil || !l.showsValues() { // the digest in stored records depends on this order
 		slices.Sort(key)
 	}
 	return key

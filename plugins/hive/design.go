@@ -170,8 +170,8 @@ func (w *writer) chooseTypes(d *definition, source []plugins.Column) {
 		IsDeclared: schemachange.HasDeclaredTypes(w.sourceDefinition(source), source), ManyTables: w.setup.Table != ""}
 	for _, want := range d.wanted {
 		r.Names = append(r.Names, want.Name)
-		if old, ok := d.made.Types[want.Name]; ok && old.InPlaceOf == cmp.Or(want.Former, want.Type) {
-			r.Earlier = append(r.Earlier, schemachange.Choice{Column: want.Name, Type: old.Type})
+		if typ, isFound := d.made.Types.Find(want.Name, cmp.Or(want.Former, want.Type)); isFound {
+			r.Earlier = append(r.Earlier, schemachange.Choice{Column: want.Name, Type: typ})
 		}
 	}
 	chosen, found := schemachange.Choose(r)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 )
 
 // madeProperty has what weft has made of a table. All else belongs to the user.
@@ -25,14 +26,8 @@ type made struct {
 	// With and Choices are the choices of createWith and types. They hold for later jobs that make none.
 	With    []string              `json:"with"`
 	Choices []schemachange.Choice `json:"choices,omitempty"`
-	// Types has the choices that weft 0.5.0 has stored, by the name of the column.
-	Types map[string]chosenType `json:"types,omitempty"`
-}
-
-// chosenType holds as long as weft 0.5.0 would give the column the type InPlaceOf.
-type chosenType struct {
-	Type      string `json:"type"`
-	InPlaceOf string `json:"for"`
+	// Types has further choices, until the next design takes them into Choices.
+	Types upgrade.CreatedChoicesInHive `json:"types,omitempty"`
 }
 
 func checksumOf(comment string) uint32 { return crc32.ChecksumIEEE([]byte(comment)) }
@@ -55,7 +50,7 @@ func (m made) encode() ([]byte, error) {
 	return packed.Bytes(), err
 }
 
-// madeOf returns zero for a table of weft 0.4.0, and for a damaged property.
+// madeOf returns zero if the property is missing or damaged.
 func madeOf(t *metastore.Table) (m made) {
 	const limitBytes = 16 << 20
 	z, err := zlib.NewReader(bytes.NewReader(metastore.ReadLongProperty(t.Parameters, madeProperty)))

@@ -19,13 +19,13 @@ type layout struct {
 	Columns []string `json:"columns"`
 	// Stored are the partition's own names and types of Columns, for lines and exports.
 	Stored []metastore.Column `json:"stored,omitempty"`
-	// Reading is missing in a split of weft 0.2.0, which keeps weft's own conversions in place of Hive's.
+	// Reading is zero if a stored split lacks it. That split keeps weft's own conversions in place of Hive's.
 	Reading reading `json:"reading,omitzero"`
 }
 
 // reading has the settings that only the reader needs.
 type reading struct {
-	// Hive is 3 or 4. Splits of older versions of weft have 0.
+	// Hive is 3 or 4. It is 0 if it is unknown.
 	Hive           int    `json:"hive"`
 	TimeFormats    string `json:"timeFormats,omitempty"`
 	ShortBooleans  bool   `json:"shortBooleans,omitempty"`
@@ -140,7 +140,7 @@ func (r *reader) readsTimes() bool {
 }
 
 // declared returns a column with the length that the table declares. isOfJob says that the job chose the
-// type instead; then weft's own rules convert the values. Older versions of weft had only these rules.
+// type instead; then weft's own rules convert the values. They also do if the version of Hive is unknown.
 func (r *reader) declared(l layout, c plugins.Column) (_ plugins.Column, isOfJob bool) {
 	if l.Reading.Hive == 0 || slices.ContainsFunc(r.config.Column, func(given Column) bool { return given.Name == c.Name && given.Type != "" }) {
 		return c, true

@@ -80,7 +80,7 @@ func (s *lines) addField(text, to plugins.Column, isOfJob bool, rules *hivetype.
 	switch {
 	case to.Name == "":
 		f.at = len(s.Stored) // no value is needed
-	case f.at < 0: // a split of an older version of weft lists only the names of the partition
+	case f.at < 0: // a split without Reading lists only the names of the partition
 		f.at, s.Columns = len(s.Columns), append(slices.Clip(s.Columns), to.Name)
 	}
 	// OpenCSVSerde has only strings, so Hive has no rules for its other types.

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -82,7 +83,7 @@ func (l layout) rename(file fileformat.TypedFile, wanted []plugins.Column) (file
 		clear(names)
 		copy(names, l.Columns)
 	case l.Format.FileType == orc && l.Reading.Hive == 0:
-		names = renamed(names, l.Columns)
+		names = upgrade.FileColumnsByPlace(names, l.Columns)
 	case len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return slices.Contains(l.Columns, name) }):
 		return nil, filesource.Fatal(plugins.ReasonSchema, "", "move the file out of the table",
 			fmt.Errorf("the file has none of the table's columns; it has %.300s", strings.Join(names, ", ")))
@@ -135,16 +136,4 @@ func fieldInOtherCase(stored, declared *hivetype.Type) string {
 		}
 	}
 	return ""
-}
-
-// renamed returns the present names of old columns, as runs that older versions of weft began have read them. A
-// column was renamed if its name is gone and a new name stands in its place.
-func renamed(old, present []string) []string {
-	names := slices.Clone(old)
-	for i := range min(len(old), len(present)) {
-		if old[i] != present[i] && !slices.Contains(present, old[i]) && !slices.Contains(old, present[i]) {
-			names[i] = present[i]
-		}
-	}
-	return names
 }

@@ -127,7 +127,7 @@ func (f *follower) makeRequest(policy string, isOwn bool) {
 		r.Made = r.Have
 		r.WasDeclared = !isOwn
 	case isOwn:
-		r.Made = cmp.Or(f.d.made.Table, designOfRelease040(t, wanted))
+		r.Made = cmp.Or(f.d.made.Table, assumedDesign(t, wanted))
 	}
 	isMirror := f.isStrict || f.config.mode == filetarget.Overwrite // a plain append may come from any source
 	followsSource := isOwn && policy == schemachange.Follow && isMirror
@@ -136,9 +136,9 @@ func (f *follower) makeRequest(policy string, isOwn bool) {
 	f.mayRewrite = !f.mayRebuild && canRewrite(t)
 }
 
-// designOfRelease040 stands in for a design that was not stored. Only the columns of the source count as weft's. A type
+// assumedDesign stands in for a design that is unknown. Only the columns of the source count as weft's. A type
 // that holds their values stays, because the user may have chosen it.
-func designOfRelease040(t *metastore.Table, wanted []metastore.Column) *schemachange.Table {
+func assumedDesign(t *metastore.Table, wanted []metastore.Column) *schemachange.Table {
 	return designOf(slices.DeleteFunc(slices.Clone(wanted), func(c metastore.Column) bool {
 		at := indexOf(t.Storage.Columns, c.Name)
 		return at < 0 || !covers(t.Storage.Columns[at], c)

@@ -46,8 +46,8 @@ type expiredFiles struct {
 	Due  int64  `json:"due"`
 }
 
-// sequenceLine begins the first line of a list. The highest sequence number of the expired snapshots follows. The lists
-// of weft 0.5.0 lack that line, and may name files of tags and branches.
+// sequenceLine begins the first line of a list. The highest sequence number of the expired snapshots follows. A list
+// without that line may name files of tags and branches.
 const sequenceLine = "sequence="
 
 // expire adds the expiry to a change that has snapshots.

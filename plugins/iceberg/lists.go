@@ -24,7 +24,7 @@ func (w *writer) ownTypeOf(c plugins.Column, name string) (*hivetype.Type, error
 	return hivetype.TypeOf(c)
 }
 
-// formerTypeOf returns the type that weft 0.5.0 gave arrays and UUIDs; "" for other columns. It kept the uuid of Iceberg.
+// formerTypeOf returns schemachange.Column.Former. Only arrays have one, and UUIDs from other systems than Iceberg.
 func (w *writer) formerTypeOf(c plugins.Column) string {
 	if d := w.setup.Definition; c.IsArray() || c.IsUUID && (d == nil || d.System != "iceberg") {
 		return "string"

@@ -157,8 +157,8 @@ func (m *migrator) makeRequest() (err error) {
 
 func (m *migrator) findMade() *schemachange.Stored {
 	made := schemachange.ParseStored(m.d.Properties[madeProperty])
-	isOfRelease040 := made == nil && m.d.Properties[createdProperty] != ""
-	if isOfRelease040 && m.driver.Policy != schemachange.Fail { // that release has made at least the first schema
+	isDesignUnknown := made == nil && m.d.Properties[createdProperty] != ""
+	if isDesignUnknown && m.driver.Policy != schemachange.Fail { // weft has made at least the first schema
 		return &schemachange.Stored{Table: *m.d.schema(0).outline()}
 	}
 	return made

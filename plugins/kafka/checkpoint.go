@@ -79,7 +79,7 @@ func (w *writer) load(ctx context.Context, group string) (text string, _ error) 
 // checkpoint is the last unit of a split that has records.
 type checkpoint struct {
 	plugins.Manifest
-	// Before lets a run without its journal continue the split. It is nil if weft 0.8.0 has committed one of the units.
+	// Before lets a run without its journal continue the split. It is nil if these sums are unknown.
 	Before *sums `json:"before,omitempty"`
 }
 

@@ -17,7 +17,7 @@ type sessionTagger struct{}
 const (
 	getClientInfo = "SELECT SYS_CONTEXT('USERENV', 'CLIENT_INFO') FROM dual"
 	setClientInfo = "BEGIN DBMS_APPLICATION_INFO.SET_CLIENT_INFO(:b1); END;"
-	// tagsPrefix begins the list. With one tag it has the form that weft 0.7.0 looks for.
+	// tagsPrefix begins the list.
 	tagsPrefix = "weft "
 	// maxTags fit the 64 bytes of CLIENT_INFO.
 	maxTags = 3

@@ -165,7 +165,7 @@ func (l *changeLog) createSlot(ctx context.Context) error {
 	return l.scan(ctx, "SELECT pg_create_logical_replication_slot("+sqltext.QuoteText(l.slot)+", 'pgoutput'"+failover+")")
 }
 
-// allowFailover lets standbys copy a slot that weft 0.4.0 has created. Only a replication connection can do that, which
+// allowFailover lets standbys copy a slot that was created without that. Only a replication connection can do so, which
 // a pooler may refuse. The run needs none, so it goes on.
 func (l *changeLog) allowFailover(ctx context.Context) {
 	if err := l.alterSlot(ctx, "FAILOVER true"); err != nil {

@@ -26,7 +26,7 @@ type fileNotes struct {
 	Lineage string `json:"lineage,omitempty"`
 	// Horizon is the oldest transaction that had not ended.
 	Horizon int64 `json:"horizon"`
-	// LastColumn is the highest number that a column has had. It is 0 in the notes of weft 0.5.0.
+	// LastColumn is the highest number that a column has had. It is 0 if it is unknown.
 	LastColumn int `json:"last_column,omitempty"`
 }
 

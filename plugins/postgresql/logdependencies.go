@@ -43,7 +43,7 @@ const routeQuery = `WITH RECURSIVE ancestor (id, height, links) AS (
 	WHERE byName IS NOT NULL OR bySchema IS NOT NULL ORDER BY byName IS NULL, height DESC LIMIT 1`
 
 // addDependencies sets cdc.TableState.Dependencies, and adds its facts. A new one is no gap: the fact of a new
-// column or partition decides that, and the marks of weft 0.4.0 have none of them.
+// column or partition decides that, and a stored mark may have none of them.
 func (t *loggedTable) addDependencies(members []member) {
 	digests := map[string]string{}
 	maps.Copy(digests, members[0].Types)

@@ -6,8 +6,7 @@
 //     folders of tables such as Hive's transactional ones.
 //   - [Glob] finds the names that a pattern stands for.
 //   - A [FileList] holds the files of a source or of a split, also millions of them, in
-//     little memory. It is what the split of a plan stores; [ParseFiles] reads it, and the
-//     lists that older versions stored.
+//     little memory. It is what the split of a plan stores; [ParseFiles] reads it.
 //   - A [Reader] reads the files of a split. It keeps the position, so that a run continues
 //     after the last row that was accepted.
 //   - A [FileVersion] tells whether a file is still the one that was planned.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 )
 
 // File is a file that a split reads, or a piece of one.
@@ -184,15 +185,6 @@ type filesJSON struct {
 	Folders []folderJSON `json:"folders,omitempty"`
 	// From is the offset of the first row in the first file, if the split is the part of a divided one.
 	From int64 `json:"from,omitempty"`
-	// Pieces is how plans of older versions have them.
-	Pieces []struct {
-		Path    string `json:"path"`
-		Start   int64  `json:"start"`
-		End     int64  `json:"end"`
-		Size    int64  `json:"size"`
-		ModTime int64  `json:"mtime"`
-		Codec   string `json:"codec"`
-	} `json:"pieces,omitempty"`
 }
 
 type folderJSON struct {
@@ -209,8 +201,7 @@ func (l *FileList) MarshalJSON() ([]byte, error) {
 	return json.Marshal(data)
 }
 
-// ParseFiles returns the files that the data of a split names: a FileList, or what older
-// versions wrote for hdfs ({"pieces": [...]}) and csv ([{"path", "bytes", "modTime"}]).
+// ParseFiles returns the files that the data of a split names.
 func ParseFiles(data json.RawMessage) ([]File, error) {
 	list, _, err := parseSplit(data)
 	return list, err
@@ -227,26 +218,16 @@ func BytesOf(data json.RawMessage) (bytes int64, err error) {
 
 // parseSplit also returns the offset at which the first file begins.
 func parseSplit(data json.RawMessage) (list []File, from int64, _ error) {
-	if len(data) > 0 && data[0] == '[' {
-		var old []struct {
-			Path    string `json:"path"`
-			Bytes   int64  `json:"bytes"`
-			ModTime int64  `json:"modTime"`
-		}
-		err := json.Unmarshal(data, &old)
-		for _, f := range old {
-			folder, name := path.Split(f.Path)
-			list = append(list, File{Folder: folder, Name: name, Size: f.Bytes, End: f.Bytes, ModTime: f.ModTime})
+	if pieces, isConverted, err := upgrade.FilePiecesOfSplit(data); isConverted {
+		for _, p := range pieces {
+			folder, name := path.Split(p.Path)
+			list = append(list, File{Folder: folder, Name: name, Size: p.Size, ModTime: p.ModTime, Start: p.Start, End: p.End, Codec: p.Codec})
 		}
 		return list, 0, err
 	}
 	var all filesJSON
 	if err := json.Unmarshal(data, &all); err != nil {
 		return nil, 0, err
-	}
-	for _, p := range all.Pieces {
-		folder, name := path.Split(p.Path)
-		list = append(list, File{Folder: folder, Name: name, Size: p.Size, ModTime: p.ModTime, Start: p.Start, End: p.End, Codec: p.Codec})
 	}
 	for _, folder := range all.Folders {
 		for text := folder.Files; text != ""; {

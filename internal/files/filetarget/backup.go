@@ -18,8 +18,8 @@ import (
 //
 //	<parent>/.weft-replaced-<name of the target>/.weft-<run>/replaced/
 //
-// If files cannot be moved there, the backup is <target>/.weft-<run>/replaced/. The commit plans of weft 0.5.0
-// always have it there. The backup shows a resumed commit how far it has come, so it is deleted only after the run has succeeded.
+// If files cannot be moved there, the backup is <target>/.weft-<run>/replaced/. The commit plan says where it is. The
+// backup shows a resumed commit how far it has come, so it is deleted only after the run has succeeded.
 
 const (
 	backupsPrefix = runFolderPrefix + "replaced-"

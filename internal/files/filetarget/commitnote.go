@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -45,7 +46,7 @@ type commitNote struct {
 	// Partition is the one that the job names. It is empty if the rows choose theirs.
 	Partition string    `json:"partition,omitempty"`
 	Written   time.Time `json:"written"`
-	// Reads and Selection say which rows the run has read. weft 0.6.0 has stored neither.
+	// Reads and Selection say which rows the run has read. They are empty if that is unknown.
 	Reads     string `json:"reads,omitempty"`
 	Selection string `json:"selection,omitempty"`
 }
@@ -122,7 +123,7 @@ func (t *Target) FindStoppedCommit(ctx context.Context, step ledger.Step) (stopp
 		}
 		stopped, err = t.awaitNote(ctx, run, path.Join(staging, noteName))
 		if errors.Is(err, errNotExist) {
-			stopped, err = t.awaitReleasedNote(ctx, run, staging)
+			stopped, err = t.awaitNote(ctx, run, path.Join(staging, upgrade.CommitNoteWithoutUnderscore))
 		}
 		return err
 	})

@@ -26,7 +26,7 @@ func (p *ledgerPlace) tryWrite(ctx context.Context) error {
 // triedStores has a key for each store that warnOfStore has tried. A run may have a thousand tables there.
 var triedStores sync.Map
 
-// warnOfStore tries the store of an existing ledger, which weft 0.7.0 has begun without that test. That ledger must stay in
+// warnOfStore tries the store of an existing ledger, which may have been begun without that test. That ledger must stay in
 // use, because only it knows the earlier loads.
 func (p *ledgerPlace) warnOfStore(ctx context.Context) {
 	if p.hasTriedStore || p.log == nil || !isObjectStore(p.found.FS) {

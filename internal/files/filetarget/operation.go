@@ -54,9 +54,9 @@ type step struct {
 	While string `json:"while,omitempty"`
 	// Withheld are the permission bits that a new folder does not get, because the folder that it replaces lacks them.
 	Withheld fs.FileMode `json:"withheld,omitempty"`
-	// Rights are those of that folder, which the new one gets too. It is nil in the plans of earlier releases.
+	// Rights are those of that folder, which the new one gets too. It is nil if they are unknown.
 	Rights *fsys.Rights `json:"rights,omitempty"`
-	// Old are the files that a swap replaces. It is nil in the plans of earlier releases.
+	// Old are the files that a swap replaces. It is nil if they are unknown.
 	Old fileTimes `json:"old,omitzero"`
 	// Text is the content of a small file.
 	Text string `json:"text,omitempty"`

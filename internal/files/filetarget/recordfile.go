@@ -22,10 +22,10 @@ import (
 //	.weft-synced-HASH.d/record                    a file in a hidden folder
 //
 // The command hadoop fs -cat 'dir/*' also prints hidden files. So text files in Hadoop get the second form. Its newest
-// complete revision counts. The first form counts if both exist, because weft 0.6.0 writes only that.
+// complete revision counts. The first form counts if both exist, because a writer removes it last.
 //
 // The pattern dir/* of DuckDB also matches hidden files, but no folders. So Parquet files outside of Hive get the third form.
-// The first form counts here too, because weft 0.7.0 writes only that.
+// The first form counts here too, for the same reason.
 
 // recordFolderSuffix ends the name of the folder of the third form.
 const recordFolderSuffix = ".d"

@@ -72,7 +72,7 @@ func (t *Target) refuseOtherNote(ctx context.Context) error {
 	}
 	var note commitNote
 	if json.Unmarshal(data, &note) != nil || note.Hash != t.hash() {
-		return ledger.NoProof("the stopped commit belongs to another try of that run, or to an earlier release")
+		return ledger.NoProof("the stopped commit belongs to another try of that run, or to an earlier weft")
 	}
 	return nil
 }

@@ -32,8 +32,8 @@ type Settings struct {
 	Infix string
 	// ScopeExtension, if set, also limits the modes to the names that end with it.
 	ScopeExtension string
-	// Extension is the suffix of the file names, such as ".gz". OlderExtension is the one that older versions
-	// gave the files of the same job.
+	// Extension is the suffix of the file names, such as ".gz". OlderExtension is another one under which the stored
+	// commit plan of a resumed run may publish them.
 	Extension, OlderExtension string
 	// Single replaces Prefix, Scope and Extension, if it has a name.
 	Single Single

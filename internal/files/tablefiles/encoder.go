@@ -35,7 +35,7 @@ func (f *format) NewEncoder(a plugins.Attempt) (fileformat.Encoder, error) {
 	}
 	text, policy := f.config.text(), f.config.policy
 	switch {
-	case policy == textfile.Keep && a.Target[0].Rules == "": // planned by an older weft, without the conversion rules of FlinkX and DataX
+	case policy == textfile.Keep && a.Target[0].Rules == "": // the stored plan lacks the conversion rules of FlinkX and DataX
 		policy = textfile.Refuse
 		text.Null = cmp.Or(text.Null, textfile.Hive().Null)
 	case f.setup.Dialect == plugins.DialectFlinkX:

@@ -268,7 +268,7 @@ func (c *fileChoice) takeOlderFiles(ctx context.Context) ([]ledger.File, error) 
 	return nil, job.NeedsPerson.Mark(fault.Fatal(plugins.ReasonGone,
 		remedy.Hint("%s; copy the files of this partition into it without --new-files. If their rows were moved elsewhere on purpose, add %s",
 			remedy.NothingChanged, skipFiles),
-		"the partition has been emptied or dropped, and weft 0.8.0 has not recorded which of the loaded files belong to it"))
+		"the partition has been emptied or dropped, and an earlier weft has not recorded which of the loaded files belong to it"))
 }
 
 // leaveToNewestDay takes the new and the doubtful files from an old day. A day is old if a later logical date has run.

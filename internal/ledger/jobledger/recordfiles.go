@@ -101,7 +101,7 @@ func (t *Target) notePart(ctx context.Context, list ledger.LoadedFiles, head *le
 	return list.SetNoteOfPart(ctx, t.Part, note)
 }
 
-// noteOfPart returns the note of the own part. Only the head tells of the loads of weft 0.8.0.
+// noteOfPart returns the note of the own part. If none is stored, only the head tells of its loads.
 func (t *Target) noteOfPart(ctx context.Context, list ledger.LoadedFiles, head *ledger.Head) (ledger.PartNote, error) {
 	note, err := list.NoteOfPart(ctx, t.Part)
 	if note.Since == 0 {

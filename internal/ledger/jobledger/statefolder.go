@@ -39,7 +39,7 @@ func (t *Target) inStateFolder(ctx context.Context) (_ ledger.Folder, err error)
 }
 
 // followEarlierTry changes to the state folder if only its ledger knows the run id. The target had no place for a ledger at
-// that try. For weft 0.7.0 that was so below each closed parent folder.
+// that try.
 func (t *Target) followEarlierTry(ctx context.Context) error {
 	if !t.Spec.Start.IsNamed || t.Root.FS == nil || t.Database != nil {
 		return nil

@@ -37,7 +37,7 @@ type Target struct {
 	IsInTarget bool
 	// Holder is the master that uses this value; nil in a client.
 	Holder *ledger.Holder
-	// Released are loads that only the run folders of earlier releases know.
+	// Released are loads that no ledger has, and that only their run folders know.
 	Released []ledger.Load
 	// HasRunSucceeded and IsRunIncomplete answer the questions of these names. They are nil in a job with one table.
 	HasRunSucceeded, IsRunIncomplete func(context.Context, *ledger.Load) (bool, error)

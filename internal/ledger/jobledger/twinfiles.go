@@ -17,7 +17,7 @@ import (
 // Twins are files with the same content. Two shops or two days can send the same rows. So a twin is the loaded file itself
 // only if no date in their paths differs, and if the loaded file is gone or has the same name.
 
-// maxOldFiles limits the files of weft 0.8.0 whose content a run reads. The newest ones are the likeliest to be renamed.
+// maxOldFiles limits the files without a record whose content a run reads. The newest ones are the likeliest to be renamed.
 const maxOldFiles = 1000
 
 // readOldFiles gives records to the loaded files that have none. It does so once for each inbox.
@@ -174,7 +174,7 @@ func (c *fileChoice) findTwin(ctx context.Context, f ledger.File) (best twinFile
 			best = twin
 		}
 	}
-	// weft 0.8.0 may have loaded the file before it was compressed.
+	// The file may have been loaded before it was compressed, and have no record.
 	plain := ledger.File{Path: filesource.PlainName(f.Path)}
 	if isLoaded, _, err := c.list.Find(ctx, plain); !isLoaded || err != nil {
 		return best, err

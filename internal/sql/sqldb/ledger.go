@@ -14,7 +14,7 @@ import (
 )
 
 // The ledger of a table is in the checkpoint table, so that no account needs a further privilege. Each text is a row with
-// the split ledgerSplit, which earlier releases skip. Its revision is in the column generation.
+// the split ledgerSplit. Its revision is in the column generation.
 
 const (
 	ledgerSplit = -2

@@ -31,13 +31,13 @@ type OtherRun struct {
 	Run    string
 	Row    CheckpointRow
 	Origin RunOrigin
-	// Legacy marks a run of weft 0.1.0, which stored no origin.
-	Legacy bool
+	// IsOriginUnknown says that Origin is zero, so the run may have written another table.
+	IsOriginUnknown bool
 }
 
 // OtherRuns returns the other runs into the table, except those into another part of it.
-// Those of weft 0.1.0 are returned if their id
-// starts with the job's name. The newest come first, because they most likely wrote the existing rows.
+// One whose origin is unknown is returned if its id starts with the job's name. The newest come first, because they
+// most likely wrote the existing rows.
 func (db *Database) OtherRuns(ctx context.Context, s Session) (list []OtherRun, err error) {
 	rows, err := db.IfExists(s, db.CheckpointTable()).Query(ctx, db.Checkpoints().expand("SELECT {run}, {generation}, {attempt}, {sequence}, {manifest} FROM {}"+db.System.NoLockHint+
 		" WHERE {split} = ? AND {run} <> ? AND "+outsideOfLedgers+" ORDER BY {changed} DESC"),
@@ -56,9 +56,9 @@ func (db *Database) OtherRuns(ctx context.Context, s Session) (list []OtherRun, 
 		record := run.RunRecord()
 		part, _, _ := plugins.SplitPartition(strings.Split(record.Origin.Part, "/")) // that run has checked it
 		writesTarget := record.HasOrigin && record.Origin.Table == db.Target.Name && !part.Excludes(db.Config.Part())
-		isLegacyOfJob := !record.HasOrigin && strings.HasPrefix(*cells[0], db.Setup.Job+"-")
-		if writesTarget || isLegacyOfJob {
-			list = append(list, OtherRun{Run: cmp.Or(record.Origin.Run, *cells[0]), Row: *run, Origin: record.Origin, Legacy: !record.HasOrigin})
+		mayBeOfJob := !record.HasOrigin && strings.HasPrefix(*cells[0], db.Setup.Job+"-")
+		if writesTarget || mayBeOfJob {
+			list = append(list, OtherRun{Run: cmp.Or(record.Origin.Run, *cells[0]), Row: *run, Origin: record.Origin, IsOriginUnknown: !record.HasOrigin})
 		}
 	}
 	return list, nil

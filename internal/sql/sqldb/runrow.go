@@ -13,7 +13,7 @@ import (
 type RunRecord struct {
 	// Planned says when the run was planned, in RFC 3339.
 	Planned string
-	// HasOrigin is false for a run of weft 0.1.0.
+	// HasOrigin is false if Origin is unknown.
 	Origin    RunOrigin
 	HasOrigin bool
 	Before    RowsBefore
@@ -30,8 +30,7 @@ const (
 	notLookedAt   RowsBefore = "new"
 )
 
-// RunOrigin records in the run's checkpoint row what the run reads and writes. Earlier versions of
-// weft stored none.
+// RunOrigin records in the run's checkpoint row what the run reads and writes.
 type RunOrigin struct {
 	// Table is the name of the target.
 	Table string `json:"table"`

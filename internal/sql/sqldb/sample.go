@@ -28,7 +28,7 @@ type storedManifest struct {
 // Progress is what the row of a split has beside its newest unit.
 type Progress struct {
 	Sample *Sample `json:"sample,omitempty"`
-	// Before lets a run without its journal continue the split. It is nil if weft 0.6.0 has committed one of the units.
+	// Before lets a run without its journal continue the split. It is nil if these sums are unknown.
 	Before *Sums `json:"before,omitempty"`
 }
 

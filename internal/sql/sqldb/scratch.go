@@ -38,7 +38,7 @@ func (db *Database) removeScratch(ctx context.Context, ownTables []sqlconn.Table
 		return err
 	}
 	for _, other := range runs {
-		if other.Legacy {
+		if other.IsOriginUnknown {
 			continue
 		}
 		if err := db.DropRun(ctx, s, other.Run); err != nil {

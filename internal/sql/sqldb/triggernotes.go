@@ -17,7 +17,7 @@ import (
 //	id         name                   run   foreign_key
 //	9999-K5Q.  _weft_triggers:orders  r-17  {"kind":"trigger","schema":"public","table":"orders","name":"audit","sql":"ALTER TABLE ..."}
 //
-// No table of a job can have such a name, so no release takes the row for a foreign key. The notes of events have only the
+// No table of a job can have such a name, so nothing takes the row for a foreign key. The notes of events have only the
 // prefix. The triggers of one table fire in the order of their ids.
 const triggerNotePrefix = "_weft_triggers:"
 

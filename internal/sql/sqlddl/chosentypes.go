@@ -57,16 +57,12 @@ func (d *designer) withDeclaredJSON() []plugins.Column {
 	return columns
 }
 
-// choices also returns those that weft 0.5.0 has stored. m may be nil.
+// choices returns a copy of Choices. m may be nil.
 func (m *Made) choices() []schemachange.Choice {
 	if m == nil {
 		return nil
 	}
-	choices := slices.Clone(m.Choices)
-	for _, name := range m.Overridden {
-		choices = append(choices, schemachange.Choice{Column: name, Type: m.Types[name]})
-	}
-	return choices
+	return slices.Clone(m.Choices)
 }
 
 // IsChosen reports whether the setting types has given a column its type.
@@ -74,7 +70,7 @@ func (m *Made) IsChosen(column string) bool {
 	return slices.ContainsFunc(m.choices(), func(c schemachange.Choice) bool { return c.Column == column })
 }
 
-// keepFormerType returns the type of an earlier release in place of today's, if the column has it and the user has not
+// keepFormerType returns the former type in place of today's, if the column has it and the user has not
 // asked for the better one. The design must have it, because the limits of keys and the defaults depend on it.
 func (d *designer) keepFormerType(c *Column, today Type, inKey bool) Type {
 	if today.Former == nil || today.Former.Name == today.Name {

@@ -152,7 +152,7 @@ type Type struct {
 	// rare values that it refuses or changes: "texts with the character 0 make dirty rows". Columns with equal texts are
 	// reported together.
 	Warning, Limit string
-	// Former, if not nil, is the type that weft 0.5.0 gave the column. An existing column keeps it until the user asks.
+	// Former, if not nil, is another type that weft has once chosen. An existing column keeps it until the user asks.
 	Former *Type
 }
 

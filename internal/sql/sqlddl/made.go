@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,13 +18,12 @@ type Made struct {
 	// Types has those of the columns by their names, also of the stale ones.
 	Types      map[string]string `json:"types"`
 	IsDeclared bool              `json:"declared,omitempty"`
-	// Choices are those of the setting types. Later runs keep these. weft 0.5.0 has stored only the names, in Overridden.
-	Choices    []schemachange.Choice `json:"choices,omitempty"`
-	Overridden []string              `json:"overridden,omitempty"`
+	// Choices are those of the setting types. Later runs keep these.
+	Choices []schemachange.Choice `json:"choices,omitempty"`
 	// Left has schemachange.Column.Left by the name of the column.
 	Left map[string]string `json:"left,omitempty"`
 
-	// Design lacks the stale columns. weft 0.4.0 stored neither it nor the following fields.
+	// Design lacks the stale columns. It is nil if it is unknown, and so are the following fields then.
 	Design *Table `json:"design,omitempty"`
 	// With has the parts of createWith, and Key the key that a job has named. Later runs keep these, too.
 	With []string `json:"with,omitempty"`
@@ -34,6 +34,18 @@ type Made struct {
 	MayBeNotNull []string `json:"may_be_not_null,omitempty"`
 	// IsStale says that the source has lost the table. Other tables may then take the names of its indexes.
 	IsStale bool `json:"stale,omitempty"`
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (m *Made) UnmarshalJSON(data []byte) error {
+	type plain Made
+	if err := json.Unmarshal(data, (*plain)(m)); err != nil {
+		return err
+	}
+	for _, c := range upgrade.CreatedChoicesInSQL(data) {
+		m.Choices = append(m.Choices, schemachange.Choice{Column: c.Column, Type: c.Type})
+	}
+	return nil
 }
 
 // unknown stands for a value that a run is changing. It differs from all that a source can ask for.
@@ -122,7 +134,7 @@ func (m *Made) awaitsType(column string) bool {
 	})
 }
 
-// withDesign completes what weft 0.4.0 has stored. The table counts as up to date in all that its catalog cannot refute.
+// withDesign stands in for an unknown design. The table counts as up to date in all that its catalog cannot refute.
 func (m *Made) withDesign(next *Made, have *Table) *Made {
 	if m.Design != nil {
 		return m

@@ -3,8 +3,11 @@ package sqlddl
 import (
 	"fmt"
 	"hash/crc32"
+	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/weft-hadoop/weft/internal/upgrade"
 )
 
 func (t Traits) lengthOf(name string) (length int, unit string) {
@@ -57,10 +60,26 @@ func (t *Table) IndexNames() (names []string) {
 // objectName returns the target's name of an index or a constraint. The next migration of an application drops it by its
 // name, so that stays in the systems to which applications move. The run finds another one if it is taken.
 func (d *designer) objectName(name, suffix string, columns []string, inSchema bool) string {
-	if earlier := d.nameOfRelease070(name, suffix, columns, inSchema); earlier != "" {
-		return earlier
+	if kept := d.keptName(name, suffix, columns, inSchema); kept != "" {
+		return kept
 	}
 	return d.uniqueName(name, suffix, columns, inSchema && (!d.keepsSourceNames() || strings.EqualFold(name, d.Name.Name)))
+}
+
+// keptName returns the name under which weft has made an index or a constraint of this table already, if it has made that name
+// unique; otherwise "". A table whose design is unknown counts as having all such names.
+func (d *designer) keptName(name, suffix string, columns []string, inSchema bool) string {
+	if d.Known == nil {
+		return ""
+	}
+	for _, source := range []string{name, upgrade.CreatedNameByColumns(&d.source, suffix, columns)} {
+		unique := d.uniqueName(source, suffix, columns, inSchema)
+		isRelaxed := slices.ContainsFunc(d.Known.Relaxations(), func(r Relaxation) bool { return r.Name == unique })
+		if source != "" && (d.Known.Design == nil || isRelaxed || d.Known.HasPart(d.traits, d.Name.Name, unique)) {
+			return unique
+		}
+	}
+	return ""
 }
 
 // keepsSourceNames is false for a table with another name, which may stand beside another copy of its source.

@@ -90,7 +90,7 @@ type Column struct {
 	// IsMeasured says that the type follows from the values of the source. Only a design has its Sizing.
 	IsMeasured bool            `json:"measured,omitempty"`
 	Sizing     *plugins.Sizing `json:"-"`
-	// Former is the other type that weft 0.5.0 gave the column. Better is today's, if the design keeps the former one.
+	// Former is the name of Type.Former. Better is today's, if the design keeps the former one.
 	Former string `json:"-"`
 	Better string `json:"-"`
 	// CoversSource says that a type of exact numbers or JSON holds the source's, although the reader's Kind is wider, as for unsigned.

@@ -142,7 +142,7 @@ type Table struct {
 	Write sqldb.Table
 	// Version changes when the bounds of splits lose their meaning; "" if they never do.
 	Version string
-	// FormerVersion is Version as the plans of earlier releases have it.
+	// FormerVersion is another spelling of Version, which the stored plan of a resumed run may have.
 	FormerVersion string
 }
 

@@ -17,7 +17,7 @@ import (
 
 // loosenTable is the first step. A table that is built anew only notes what the run is going to make.
 func (m *Migrator) loosenTable(ctx context.Context, cr creator, p *Plan) error {
-	if p.Migration == nil { // weft 0.4.0 has planned the run
+	if p.Migration == nil { // the stored plan does not say what changes
 		if err := cr.replan(ctx, p); err != nil {
 			return err
 		}

@@ -26,7 +26,7 @@ type Plan struct {
 	Made  *sqlddl.Made `json:"mark,omitempty"`
 	// Risks are those of Design.
 	Risks sqlddl.Risks `json:"risks,omitzero"`
-	// Migration is how an existing table follows its source. The plans of weft 0.4.0 have none.
+	// Migration is how an existing table follows its source. If a stored plan lacks it, the run plans it again.
 	Migration *sqlddl.Migration `json:"migration,omitempty"`
 	// ComparedKey is the key by which a sync compares the columns Written. It is empty for a new table, and for one without a key.
 	ComparedKey []string         `json:"compared_key,omitempty"`

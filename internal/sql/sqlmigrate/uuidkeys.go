@@ -11,7 +11,7 @@ import (
 )
 
 // fitUUIDsToParents returns the columns from which the table is designed. A new column of UUIDs becomes a text if the
-// column to which it refers has kept the text of weft 0.5.0, because a foreign key needs one type. known may be nil.
+// column to which it refers has kept text as its former type, because a foreign key needs one type. known may be nil.
 func (cr creator) fitUUIDsToParents(ctx context.Context, source []plugins.Column, known *sqlddl.Made) ([]plugins.Column, error) {
 	if cr.Setup.Definition == nil || cr.Setup.Migration.Rebuild {
 		return source, nil

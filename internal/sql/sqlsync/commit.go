@@ -20,7 +20,7 @@ const noteSynced = "synced"
 type syncData struct {
 	// Units name the files with the keys of a sync.
 	Units []plugins.Manifest `json:"units,omitempty"`
-	// IsNoted says that a finished swap has left a trace in the target. A swap of weft 0.5.0 has left none.
+	// IsNoted says that a finished swap has left a trace in the target. Otherwise a missing trace proves nothing.
 	IsNoted bool `json:"noted,omitempty"`
 }
 

@@ -13,7 +13,7 @@ func canTakeMarks(c plugins.Column) bool {
 	return c.Nullable && (c.Kind == plugins.KindDatetime || c.Kind == plugins.KindTimestamp)
 }
 
-// findOldMarkColumns notes the unwritten columns with marks of deleted rows that have a row of SyncedTable, and are not in the record.
+// findOldMarkColumns notes the unwritten columns for which a row of SyncedTable says that they have marks of deleted rows.
 func (sy *Syncer) findOldMarkColumns(ctx context.Context, conn sqldb.Catalog, t *sqldb.Table, target []plugins.Column) error {
 	for _, c := range t.Columns {
 		if !canTakeMarks(c.Column) || slices.ContainsFunc(target, func(written plugins.Column) bool { return written.Name == c.Name }) {

@@ -23,7 +23,7 @@ type Syncer struct {
 
 	// PlanComparison sets these.
 	newKey         []string // the key by which later syncs will compare a new table
-	oldMarkColumns []string // see findOldMarkColumns
+	oldMarkColumns []string // the columns of marks that the record may not name
 }
 
 // NewSyncer returns the syncer of a writer's table, and gives that writer its steps. It does no I/O.

@@ -187,7 +187,7 @@ type opData struct {
 	Number    int    `json:"number,omitempty"`
 	Statement string `json:"statement,omitempty"`
 	Rows      int64  `json:"rows,omitempty"`
-	// IsNoted says that a finished swap has left a trace in the target. A swap of weft 0.5.0 has left none.
+	// IsNoted says that a finished swap has left a trace in the target. Otherwise a missing trace proves nothing.
 	IsNoted bool `json:"noted,omitempty"`
 }
 

@@ -29,7 +29,7 @@ func (w *Writer) readsTheSame(o sqldb.OtherRun) bool {
 // work beside this one on purpose, so it counts less while it is active.
 func (w *Writer) overlap(ctx context.Context, s sqldb.Session, o sqldb.OtherRun) plugins.Overlap {
 	switch {
-	case o.Legacy:
+	case o.IsOriginUnknown:
 		return plugins.PossibleOverlap
 	case w.readsTheSame(o):
 		return plugins.LikelyOverlap
@@ -176,7 +176,7 @@ func (w *Writer) unfinishedFinding(o sqldb.OtherRun, overlap plugins.Overlap, co
 	}
 	severity, effect := plugins.Warn, "what it has written may be there twice"
 	switch {
-	case o.Legacy:
+	case o.IsOriginUnknown:
 		reads = "of this job, made by an earlier weft, may read the same rows"
 	case overlap == plugins.PossibleOverlap: // it looks like another day or shard, which must not wait for that run
 	case failsOnKeys:
@@ -352,7 +352,7 @@ func (w *Writer) prepareSync(ctx context.Context, s sqldb.Session) error {
 	if err != nil {
 		return err
 	}
-	others = slices.DeleteFunc(others, func(o sqldb.OtherRun) bool { return o.Legacy }) // their table is unknown
+	others = slices.DeleteFunc(others, func(o sqldb.OtherRun) bool { return o.IsOriginUnknown }) // their table is unknown
 	for _, other := range others {
 		if w.DB.StaysActive(ctx, s, other.Run) {
 			refused := (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
