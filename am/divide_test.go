@@ -3,7 +3,6 @@ package am_test
 import (
 	"context"
 	"fmt"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -114,20 +113,6 @@ func longSplit(toDatabase bool) *enginetest.Fixture {
 		f.Database = new(enginetest.Database)
 	}
 	return f
-}
-
-func TestOnlyDivisionsRaiseTheFormat(t *testing.T) {
-	for slots, want := range map[int]string{1: `1`, 3: `3`} {
-		synctest.Test(t, func(t *testing.T) {
-			fixture := longSplit(false)
-			y := newYard(t, fixture, fixture.Spec(slots))
-			result := y.finish(y.start(longSplit(false), nil))
-			text, err := fsys.ReadFile(t.Context(), fixture.FS, "/weft/runs/r1/format.json", 100)
-			if got := strings.Trim(string(text), "{}\"format: \n"); err != nil || got != want || (result.Divided > 0) != (slots > 1) {
-				t.Errorf("%d slots: format %s, want %s; %d splits divided; %v", slots, got, want, result.Divided, err)
-			}
-		})
-	}
 }
 
 // TestCrashAroundADivision kills the process before and after each durable operation of a run that divides its split.

@@ -39,9 +39,6 @@ func (l *manyTables) findTables(ctx context.Context) (_ *tableList, err error) {
 	if err := l.m.admit(ctx, t.list.Tables); err != nil {
 		return nil, err
 	}
-	if err := l.m.folder.AllowTableRuns(ctx); err != nil {
-		return nil, err
-	}
 	shared, err := l.m.journal.ShareWithTables(ctx)
 	if err != nil {
 		return nil, err

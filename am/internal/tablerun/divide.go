@@ -128,9 +128,6 @@ func (r *Run) divide(ctx context.Context, e sched.Divide) {
 				if err != nil || len(parts) < 2 {
 					return err
 				}
-				if err := r.Folder.AllowDivisions(ctx); err != nil {
-					return err
-				}
 				cut.Parts = parts
 				return nil
 			})

@@ -182,11 +182,6 @@ func (l *load) committedUnits(ctx context.Context, saved jobledger.Saved) ([]plu
 
 // restoreJournal writes what the journal of the other run folder had.
 func (r *Run) restoreJournal(ctx context.Context, saved jobledger.Saved, notes []string) error {
-	if len(saved.Divisions) > 0 {
-		if err := r.Folder.AllowDivisions(ctx); err != nil {
-			return err
-		}
-	}
 	records := []checkpoint.Record{{Prepared: true}}
 	for i := range saved.Units {
 		records = append(records, checkpoint.Record{Unit: &saved.Units[i]})

@@ -104,7 +104,7 @@ func (r *Run) keptOrNewPlan(ctx context.Context) (*job.Plan, error) {
 	r.Log.Info("the table has not changed on either side, so it keeps its plan")
 	r.useTarget(target)
 	r.unchanged, r.stateBefore = kept.Unchanged, ""
-	return kept.Plan, r.o.Parent.raiseFormatForSync(ctx)
+	return kept.Plan, nil
 }
 
 // datePlan gives a plan the id and the time of this run.

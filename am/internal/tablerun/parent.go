@@ -1,8 +1,6 @@
 package tablerun
 
 import (
-	"context"
-	"sync"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
@@ -33,21 +31,6 @@ type Parent struct {
 	histories loghistory.Standings
 	identity  jobledger.RunIdentity
 	positions increment.JobLook
-
-	formatLock sync.Mutex
-	hasFormat  bool
-}
-
-// raiseFormatForSync keeps older releases from continuing the run. The first of its tables does that.
-func (p *Parent) raiseFormatForSync(ctx context.Context) error {
-	p.formatLock.Lock()
-	defer p.formatLock.Unlock()
-	if p.hasFormat {
-		return nil
-	}
-	err := p.Folder.RaiseFormatForSync(ctx)
-	p.hasFormat = err == nil
-	return err
 }
 
 // NewResult returns the parts of a result that are known without the run folder.

@@ -288,26 +288,6 @@ func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 			r.Log.Info(f.Text+"; "+r.Spec.FrontEnd().Spell(remedy.OfFinding(f)).String(), "subject", subject)
 		}
 	}
-	if made.IsSync {
-		if err := r.o.Parent.raiseFormatForSync(ctx); err != nil {
-			return nil, err
-		}
-	}
-	if made.UsesChecksums {
-		if err := r.Folder.AllowChecksums(ctx); err != nil {
-			return nil, err
-		}
-	}
-	if made.Plan.BuildsKeyLater {
-		if err := r.Folder.AllowLaterKey(ctx); err != nil {
-			return nil, err
-		}
-	}
-	if files := made.Plan.NewFiles; made.Plan.FileStaging != "" || files != nil && files.Bad > 0 {
-		if err := r.Folder.AllowWholeFiles(ctx); err != nil {
-			return nil, err
-		}
-	}
 	if err := r.export(ctx, made.Plan); err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
 package checkpoint
 
 import (
-	"context"
 	"errors"
 	"slices"
 
@@ -17,13 +16,6 @@ type Division struct {
 	Units int `json:"units"`
 	// Parts have the ids after those of the plan and of all earlier parts.
 	Parts []plugins.Split `json:"parts"`
-}
-
-// AllowDivisions must precede the first Division. It gives the run folder a format that an older weft refuses,
-// because that would read the rest of the split a second time.
-func (f Folder) AllowDivisions(ctx context.Context) error {
-	run, _ := f.Parent()
-	return run.raiseFormatTo(ctx, dividedFormat)
 }
 
 // divide applies a Division.

@@ -19,7 +19,7 @@ import (
 // order of the steps ensures that only one master can write:
 //
 //	lock the folder (local disk)      a running process holds it: fsys.ErrLocked
-//	check its format                  another version's: ErrNewer, ErrOlder
+//	check and raise its format        another version's: ErrNewer, ErrOlder
 //	create gen-<n>                    one winner; the loser gets ErrFenced
 //	look for replan.json              see Outdate
 //	fence, then read the journal      see fileJournal and objectJournal
@@ -51,7 +51,7 @@ func (j *Journal) open(ctx context.Context, owner string) (*State, error) {
 			return state, err
 		}
 	}
-	if err := f.CheckFormat(ctx); err != nil {
+	if err := f.raiseFormat(ctx); err != nil {
 		return nil, err
 	}
 	entries, err := f.listForClaim(ctx)

@@ -156,11 +156,6 @@ func (j *Journal) Compact(ctx context.Context) error {
 }
 
 func (j *Journal) compact(ctx context.Context) error {
-	if run, _ := j.folder.Parent(); j.log.isLarge() {
-		if err := run.raiseFormatTo(ctx, blocksFormat); err != nil {
-			return err
-		}
-	}
 	j.imageIn = max(compactAfter, j.log.blockedBytes/imageBytesPerFile)
 	head := appendHeader(nil, header{generation: j.generation, first: j.first})
 	if err := j.store.putImage(ctx, append([][]byte{head}, j.log.image()...)); err != nil || !j.hasPredecessors {

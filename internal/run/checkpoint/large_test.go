@@ -84,9 +84,6 @@ func TestLargeJournalSurvivesGenerations(t *testing.T) {
 				t.Fatalf("%s: generation %d has other units than it has loaded and appended", name, j.Generation())
 			}
 		}
-		if found, err := get[format](t.Context(), f, formatName); err != nil || found.Format != blocksFormat {
-			t.Errorf("%s: format %+v, %v; an older weft cannot read blocks", name, found, err)
-		}
 		if left, err := fsys.Exists(t.Context(), store, path.Join(f.Dir, fencedJournals.Name(1))); left || err != nil {
 			t.Errorf("%s: the journal of the first generation is left (%v)", name, err)
 		}
@@ -100,19 +97,6 @@ func TestImagesCostALimitedAmountForEachFile(t *testing.T) {
 	appendLarge(t, j, 0, files)
 	if each := store.written.Load() / files; each > fileBytes+2*imageBytesPerFile {
 		t.Errorf("%d bytes were written for each file of %d bytes", each, fileBytes)
-	}
-}
-
-func TestSmallJournalKeepsItsFormat(t *testing.T) {
-	f := newFolder(t, mem.New(mem.Options{}))
-	j, _ := mustOpen(t, f)
-	appendLarge(t, j, 0, compactAfter)
-	image, err := readWith(t.Context(), f.FS, path.Join(f.Dir, liveJournals.Name(1), images.Name(compactAfter+1)), parseFile)
-	if err != nil || len(image.frames) != compactAfter || !json.Valid(image.frames[0].payload()) {
-		t.Errorf("the image has %d frames, %v; want a plain record for each unit", len(image.frames), err)
-	}
-	if found, err := get[format](t.Context(), f, formatName); err != nil || found.Format != firstFormat {
-		t.Errorf("format %+v, %v", found, err)
 	}
 }
 

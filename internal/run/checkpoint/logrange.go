@@ -16,9 +16,6 @@ const (
 
 // PutLogRange stores the log range once. On fs.ErrExist, use the one that another generation has stored.
 func (f Folder) PutLogRange(ctx context.Context, w *changelog.LogRange) error {
-	if err := f.raiseFormatTo(ctx, logFormat); err != nil {
-		return err
-	}
 	return f.putNew(ctx, logRangeName, w)
 }
 

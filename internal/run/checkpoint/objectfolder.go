@@ -52,7 +52,7 @@ var ErrRemoving error = (&plugins.Error{Class: plugins.Fatal, Reason: job.Reason
 // file says meanwhile that nobody may use the rest.
 func (f Folder) Remove(ctx context.Context) error {
 	if f.IsOnObjectStore() {
-		if err := f.put(ctx, formatName, &format{Format: objectFormat, Removing: true}); err != nil {
+		if err := f.put(ctx, formatName, &format{Format: newestFormat, Removing: true}); err != nil {
 			return err
 		}
 		entries, err := f.FS.List(ctx, f.Dir)

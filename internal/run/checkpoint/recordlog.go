@@ -15,7 +15,7 @@ import (
 )
 
 // recordLog holds all records of a run in their stored form. Most of them are in blocks, which take a tenth of
-// the room. Blocks never change, so a large image is written and loaded without encoding a record.
+// the room. Blocks never change, so an image is written and loaded without encoding a record.
 type recordLog struct {
 	blocks       []frame // the payload of each is a zstd frame, whose content is the frames of records
 	tail         []byte  // the frames of the newest records
@@ -27,8 +27,8 @@ type recordLog struct {
 const (
 	// blockBytes is the size of the records in a block, before compression.
 	blockBytes = 256 << 10
-	// plainBlocks is the largest number of blocks that an image stores as plain records, which every weft reads.
-	plainBlocks = 32
+	// fewBlocks is the largest number of blocks whose image a new master writes before it continues the run.
+	fewBlocks = 32
 )
 
 // zstdMagic begins the payload of a block. That of a record begins with a brace.
@@ -86,15 +86,12 @@ func (l *recordLog) clone() recordLog {
 	return c
 }
 
-// isLarge reports whether an image has blocks.
-func (l *recordLog) isLarge() bool { return len(l.blocks) > plainBlocks }
+// isLarge reports whether writing an image would delay a new master.
+func (l *recordLog) isLarge() bool { return len(l.blocks) > fewBlocks }
 
 // image returns what follows the header of an image, in pieces.
 func (l *recordLog) image() (pieces [][]byte) {
 	for _, block := range l.blocks {
-		if !l.isLarge() {
-			block = must(blockDecoder().DecodeAll(block.payload(), nil))
-		}
 		pieces = append(pieces, block)
 	}
 	return append(pieces, l.tail)

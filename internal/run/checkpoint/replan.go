@@ -23,10 +23,6 @@ const (
 // Outdate makes the next generation start without the stored plan, and without all that followed from it. plan needs no
 // splits. The journal must not be used any more, except for Reopen and Close.
 func (j *Journal) Outdate(ctx context.Context, plan *job.Plan) error {
-	run, _ := j.folder.Parent()
-	if err := run.raiseFormatTo(ctx, logFormat); err != nil {
-		return err
-	}
 	if err := j.folder.put(ctx, discardName, plan); err != nil {
 		return err
 	}
@@ -41,10 +37,6 @@ func (j *Journal) Outdate(ctx context.Context, plan *job.Plan) error {
 func (j *Journal) StartAfter(ctx context.Context, generation int64) error {
 	j.enter()
 	defer j.leave()
-	run, _ := j.folder.Parent()
-	if err := run.raiseFormatTo(ctx, logFormat); err != nil {
-		return err
-	}
 	if err := j.folder.checkNewest(ctx, j.generation); err != nil {
 		return err
 	}

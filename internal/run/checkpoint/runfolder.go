@@ -79,9 +79,6 @@ func (f Folder) DirtyDir() string { return path.Join(f.Dir, dirtyName) }
 
 // PutSpec stores the spec of a new run. fs.ErrExist if the run has one.
 func (f Folder) PutSpec(ctx context.Context, s *job.Spec) error {
-	if err := f.raiseFormat(ctx, s); err != nil {
-		return err
-	}
 	return f.putNew(ctx, specName, s)
 }
 
@@ -95,7 +92,7 @@ func (f Folder) Spec(ctx context.Context) (*job.Spec, error) {
 
 // ReplaceSpec stores the spec of a run that starts again.
 func (f Folder) ReplaceSpec(ctx context.Context, s *job.Spec) error {
-	if err := f.raiseFormat(ctx, s); err != nil {
+	if err := f.raiseFormat(ctx); err != nil {
 		return err
 	}
 	return f.put(ctx, specName, s)

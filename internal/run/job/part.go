@@ -49,13 +49,3 @@ func (s *Spec) LoadsPartOfTable() bool {
 	}
 	return isInRows(s.Transforms) || slices.ContainsFunc(s.Rules, func(r Rule) bool { return isInRows(r.Transforms) })
 }
-
-// HasPartSteps reports whether any table of the job has a transform.Part.
-func (s *Spec) HasPartSteps() bool {
-	for _, r := range s.Rules {
-		if transform.Steps(r.Transforms).Part() != nil {
-			return true
-		}
-	}
-	return s.Part() != nil
-}
