@@ -3,11 +3,11 @@ package plugins
 import "strings"
 
 // A run gives a value one meaning from its first row to its last. Some rules of FlinkX and DataX jobs
-// were corrected after weft 0.2.0. A run that this release has planned ends with the older rules.
+// have been corrected. A run that was planned before that ends with the older rules.
 
 const olderSuffix = "/older"
 
-// Older returns the rules as weft 0.2.0 had them.
+// Older returns the rules as they were before their correction.
 func (r Rules) Older() Rules {
 	if r == "" || r.IsOlder() {
 		return r

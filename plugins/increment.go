@@ -26,7 +26,7 @@ type Stream struct {
 	// Filter describes which of these rows the job's transform keeps; empty for all. The engine sets and compares it.
 	Filter string `json:"filter,omitempty"`
 	// Start is where the job wants its first run to start, as the job writes it; empty for all rows.
-	// It is nil if it is unknown, as in positions of earlier versions.
+	// It is nil if it is unknown.
 	Start *string `json:"start,omitempty"`
 	// Inclusive says that the first run also reads the rows at Start.
 	Inclusive bool `json:"inclusive,omitempty"`
@@ -70,7 +70,7 @@ type Target struct {
 	// Name is the table or folder.
 	Name string `json:"name"`
 	// Partition lists the static partition values of a Hive table: /dt=2026-03-01/region=cn, or
-	// / if there are none. Another table has Part.Partition there. It is empty in positions of earlier versions.
+	// / if there are none. Another table has Part.Partition there. It is empty if it is unknown.
 	Partition string `json:"partition,omitempty"`
 	// Scope is like Stream.Scope, for the target table.
 	Scope string `json:"scope,omitempty"`

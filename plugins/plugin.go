@@ -118,8 +118,8 @@ type Setup struct {
 	SessionZone string
 	// TakesWallClocks says that the job needs only the wall clock of an instant in SessionZone, as a command of Sqoop does.
 	TakesWallClocks bool
-	// HashesDoubles says that weft 0.4.0 or an earlier one has planned the run. Its checksums have the nearest double in
-	// place of each number in JSON.
+	// HashesDoubles says that the checksums of the run have the nearest double in place of each number in JSON.
+	// It is false in each new run.
 	HashesDoubles bool
 	// SpellAdvice puts a hint into the words of the user's front end. The engine does that for each error and finding, so a
 	// plugin needs it only for the cause of a refused row. It may be nil.
@@ -185,9 +185,9 @@ type Transform interface {
 	Changes(column string) bool
 }
 
-// OlderConfig is a Config whose settings had other defaults or effects in weft 0.2.0.
+// OlderConfig is a Config whose settings have other defaults or effects under the older rules; see Rules.Older.
 type OlderConfig interface {
-	// UseOlderRules is called before DefaultsOf, in a FlinkX or DataX run that this release has planned.
+	// UseOlderRules is called before DefaultsOf, in a FlinkX or DataX run that was planned with those rules.
 	UseOlderRules()
 }
 

@@ -76,7 +76,7 @@ type Column struct {
 	// KeepsNaN lets a reader deliver the words NaN, Infinity and -Infinity as decimals. The engine sets it.
 	KeepsNaN bool `json:"keepsNaN,omitempty"`
 	// ShowsOffset says that the text of an instant ends with its offset, in a string column of a target.
-	// A plan of weft 0.3.0 lacks it, so its run goes on writing instants without an offset.
+	// A run whose plan lacks it goes on writing instants without an offset.
 	ShowsOffset bool `json:"showsOffset,omitempty"`
 	// IsInline says that a json column of a target stands within a line of JSON. Its values lose their white space, and
 	// the texts of arrays become lists.

@@ -53,7 +53,7 @@ func textOf(v *Vector, i, scale int) []byte {
 }
 
 // appendJSONText appends a JSON string. A byte that is no UTF-8 becomes the escape \ufffd, where encoding/json would write that
-// character itself. So a reader can tell the two apart, and a list has the same text as in earlier releases.
+// character itself. So a reader can tell the two apart. Targets hold lists in this form, so it must stay.
 func appendJSONText(dst []byte, s string) []byte {
 	dst = append(dst, '"')
 	from := 0

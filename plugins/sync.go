@@ -29,7 +29,7 @@ type SyncRecord struct {
 	IsCreated bool
 	// IsEdited says that another writer has changed the rows since the record was stored. Most targets cannot tell.
 	IsEdited bool
-	// MarkColumns have marks of deleted rows, although Text may not say so. weft 0.4.0 listed them apart in SQL databases.
+	// MarkColumns have marks of deleted rows, although Text may not say so. An SQL database may list them apart.
 	MarkColumns []string
 }
 

@@ -35,8 +35,8 @@ type folder struct {
 	append  func(dst []byte, r *dirty.Row) []byte
 }
 
-// makeFolders creates the location, and the folders in it down to dir. It also opens those that weft 0.7.0 has made for
-// this user alone.
+// makeFolders creates the location, and the folders in it down to dir. It also opens those that exist for this user
+// alone.
 func (f folder) makeFolders(ctx context.Context, dir string) error {
 	root, err := fsys.RightsOf(ctx, f.fs, f.root)
 	if err != nil || !root.HasOtherWriters() || dir == f.root { // MkdirAllShared reports an error

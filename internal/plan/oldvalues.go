@@ -171,7 +171,7 @@ func guardHistory(ctx context.Context, o Options, made *Result) error {
 	return o.Root.PutKnownColumns(ctx, o.Spec.Name, name, g.source.List())
 }
 
-// checkHistory takes the columns of the history's last run. weft 0.5.0 stored them only for a job that hid some.
+// checkHistory takes the columns of the history's last run. They may be unknown if that run has hidden none.
 func (g maskGuard) checkHistory(ctx context.Context, earlier knowncolumns.List) (err error) {
 	writer, err := g.Spec.NewWriter(g.Registry, g.Run, g.made.Plan, g.Log)
 	if err != nil {

@@ -154,13 +154,13 @@ func (f pseudonymFacts) judge() ([]plugins.Finding, error) {
 		return nil, nil
 	case !f.isChosen && !f.isSync && (hasRows || f.isAdded):
 		return nil, pseudonymError("the run adds to earlier rows, and weft does not know the version of their pseudonyms",
-			remedy.Hint("add %s if weft 0.6.0 has masked them, and otherwise %s", keepOld, f.setting(f.version)))
+			remedy.Hint("add %s if an earlier weft has masked them without a version, and otherwise %s", keepOld, f.setting(f.version)))
 	case !f.isChosen:
 		return []plugins.Finding{pseudonymWarning(fmt.Sprintf("no earlier run of this command is known, so it gets the pseudonyms of version %d", f.version),
-			remedy.Hint("add %s if they must join with those of weft 0.6.0. %s ends this warning", keepOld, f.setting(f.version)))}, nil
+			remedy.Hint("add %s if they must join with those that an earlier weft has masked without a version. %s ends this warning", keepOld, f.setting(f.version)))}, nil
 	case hasRows:
 		return []plugins.Finding{pseudonymWarning(fmt.Sprintf("weft does not know whether the rows in %s have the pseudonyms of version %d", f.target, f.version),
-			remedy.Hint("those of weft 0.6.0 need %s", keepOld))}, nil
+			remedy.Hint("those that an earlier weft has masked without a version need %s", keepOld))}, nil
 	}
 	return nil, nil
 }

@@ -245,7 +245,7 @@ func (p changePlanner) fingerprint(reader any, column string) (string, error) {
 	}
 	source := slices.Clone(p.source)
 	for i, c := range source {
-		source[i] = c.AsText() // as in the positions of weft 0.5.0
+		source[i] = c.AsText() // the stored fingerprints have the columns in this form
 	}
 	parts := []any{p.Spec.Reader.Plugin}
 	if database := databaseOf(reader); database != nil {

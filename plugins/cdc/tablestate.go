@@ -32,7 +32,7 @@ type TableState struct {
 type Fact struct {
 	Digest string `json:"digest"`
 	// Version changes with each ALTER of a column. That may have rewritten the table, which a TRUNCATE would hide.
-	// The positions of weft 0.4.0 lack it.
+	// It is empty if it is unknown.
 	Version string `json:"version,omitempty"`
 	// IsBlank says that adding this part has given no row a value.
 	IsBlank bool `json:"blank,omitempty"`

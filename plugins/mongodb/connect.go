@@ -50,7 +50,7 @@ func (s *session) connect(ctx context.Context) error {
 	}
 	client, err := s.logIn(ctx)
 	if err != nil {
-		return s.failure("connect to", err)
+		return fault.Connecting(s.failure("connect to", err))
 	}
 	s.collection = client.Database(s.Database).Collection(s.Collection)
 	if s.server.Role == "isdbgrid" {

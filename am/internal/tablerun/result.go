@@ -110,7 +110,7 @@ func (r *Run) addNotes(result *job.Result) {
 		reasons[code] = d.Rows
 		noted += d.Rows
 	}
-	if noted > 0 && noted == result.RowsDirty { // units of an older weft have no notes
+	if noted > 0 && noted == result.RowsDirty { // a unit may have no notes
 		result.DirtyReasons = reasons
 	}
 }

@@ -23,7 +23,7 @@ type Identity struct {
 	Name string
 	// Route stands for the source and the target; see route.Between. It is empty for a job file that does not load.
 	Route string
-	// RelativeFile is all that weft 0.9.0 has stored of a file that a command has named without its whole path. It is the
+	// RelativeFile is set if File is unknown, and a command has named that file without its whole path. It is the
 	// end of that path, from a slash on.
 	RelativeFile string
 

@@ -31,9 +31,9 @@ func (r *Request) findOutdatedTables(ctx context.Context, n *NewStart) error {
 		return err
 	}
 	check := retryCheck{
-		isResume:     r.IsResume,
-		allowsOlder:  changes.Then(r.Changes).Over(r.Spec).Setting.Decisions.AllowOlder,
-		releasedRuns: sync.OnceValues(func() ([]releasedRun, error) { return n.releasedRunsOfTarget(ctx, r.At) }),
+		isResume:       r.IsResume,
+		allowsOlder:    changes.Then(r.Changes).Over(r.Spec).Setting.Decisions.AllowOlder,
+		unrecordedRuns: sync.OnceValues(func() ([]unrecordedRun, error) { return n.unrecordedRunsOfTarget(ctx, r.At) }),
 	}
 	found := make([]planState, len(list.List))
 	err = list.Each(ctx, func(ctx context.Context, i int, t *openrun.Run) error {
@@ -62,7 +62,7 @@ func (n *NewStart) withSecretsOfRetry() *openrun.Run {
 // retryCheck has what the tables of one retry share.
 type retryCheck struct {
 	isResume, allowsOlder bool
-	releasedRuns          func() ([]releasedRun, error)
+	unrecordedRuns        func() ([]unrecordedRun, error)
 }
 
 // planState says what a retry does with the plan of one table.
@@ -99,7 +99,7 @@ func (c retryCheck) inspect(ctx context.Context, t *openrun.Run) (found planStat
 	})
 	if err != nil {
 		t.Op.Log.Info("the ledger of the target was not asked before the retry", "err", err)
-		if !t.Spec.Start.HasLedger() && !isIncremental { // the master does not know the runs of earlier releases
+		if !t.Spec.Start.HasLedger() && !isIncremental { // the master does not know the unrecorded runs
 			found.refusal = err
 		}
 	}
@@ -121,7 +121,7 @@ func (c retryCheck) decide(ctx context.Context, t *openrun.Run, target *jobledge
 		return r, v, err
 	}
 	r.AllowsOlder = r.AllowsOlder || c.allowsOlder
-	if target.Released, err = releasedLoads(ctx, c.releasedRuns, t, r); err != nil {
+	if target.Released, err = unrecordedLoads(ctx, c.unrecordedRuns, t, r); err != nil {
 		return r, v, err
 	}
 	v, err = target.DecideNow(ctx, r)

@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/question"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 )
 
 // KeepRules gives the job of a run that continues the zone and the dialect with which it has begun, because
@@ -29,7 +30,7 @@ func SameJob(stored, open *job.Spec) bool {
 }
 
 func sameRequests(a, b *job.Spec) bool {
-	if a.Setting.SessionZone != b.Setting.SessionZone && !ranSqoopInUTC(a, b) {
+	if a.Setting.SessionZone != b.Setting.SessionZone && !upgrade.MayLackSessionZone(b.FrontEnd(), a.Setting.SessionZone) {
 		return false
 	}
 	if a.HasTables() && !slices.Equal(a.Setting.Rebuild, b.Setting.Rebuild) {

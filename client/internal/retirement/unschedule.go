@@ -69,7 +69,7 @@ func (r *retirement) jobFiles() (files []string, _ error) {
 	lost, hasTeam := "", false
 	for _, run := range r.runs {
 		file := identity.Of(run.Spec).File
-		if file == "" && run.Spec.TeamFile != "" { // weft 0.9.0 has stored no folder, so the working folder is tried
+		if file == "" && run.Spec.TeamFile != "" { // its folder is unknown, so the working folder is tried
 			lost = run.Spec.TeamFile
 			file, _ = filepath.Abs(lost) // without a working folder the name is refused
 		}

@@ -97,7 +97,8 @@ func (e Endpoint) withAbsolutePath() Endpoint {
 // NightlyNumbers are the dates in a path or a name.
 var NightlyNumbers = lazyregexp.New(`(19|20)\d\d([-_/]?\d\d){1,2}([-_/T:]?\d\d)*`)
 
-// IsSame compares a stored job with another one of its name. weft 0.8.0 gave no route to a name such as to-hive.
+// IsSame compares a stored job with another one of its name. A name such as to-hive may be stored without its route,
+// and then matches any.
 func IsSame(stored, other *job.Spec) bool {
 	return stored.Route == other.Route || stored.Route == "" && stored.Name == "to-"+stored.Writer.Plugin
 }

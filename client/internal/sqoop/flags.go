@@ -40,8 +40,8 @@ func (c column) inDigits() column {
 // rowsToTry limits the rows in which the spelling of a flag is searched. It may be NULL in all of them.
 const rowsToTry = 100_000
 
-// keepDigitsOfFolder lets an append write a flag as 1 and 0 if the oldest files of its folder do. 0.6.0 has written the
-// flags of a query so, and no reader of the folder would understand both spellings.
+// keepDigitsOfFolder lets an append write a flag as 1 and 0 if the oldest files of its folder do, because no
+// reader of the folder would understand both spellings.
 func (t *translation) keepDigitsOfFolder(ctx context.Context, folder string, columns []column) error {
 	mayHaveDigits := func(c column) bool { return c.isBoolean && c.Kind != plugins.KindBool }
 	if t.usesDump() || !slices.ContainsFunc(columns, mayHaveDigits) {

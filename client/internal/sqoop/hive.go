@@ -62,7 +62,7 @@ func (t *translation) writeHive(ctx context.Context, load *Load, columns []colum
 	}
 	for i, c := range columns {
 		if c.isBoolean && c.Kind == plugins.KindString && isText(targets[i].Type) && chosen[c.Name] == "" && isCreatedByWeft(table) {
-			c = c.inDigits() // 0.6.0 has created a STRING for a BIT(1) of PostgreSQL, and has filled it with digits
+			c = c.inDigits() // a STRING that weft has created for a BIT(1) of PostgreSQL holds digits
 		}
 		typ := cmp.Or(chosen[c.Name], t.hiveType(c))
 		if load.Writer.Settings["create"] != "never" {

@@ -60,7 +60,7 @@ type stoppedIncrement struct {
 }
 
 // findStoppedInLedgers asks the ledgers for the stopped commits of other state folders, and for the interrupted runs that have
-// left no note beside their position, as those of weft 0.7.0. Only a check has shown that the client reaches the target of a
+// left no note beside their position. Only a check has shown that the client reaches the target of a
 // run on a cluster.
 func (s *starter) findStoppedInLedgers(ctx context.Context) (found []stoppedIncrement) {
 	if s.at.Backend != operation.Local && s.NoCheck || !jobtext.HasIncrements(s.Spec) || !jobledger.SharesPositions(s.Spec) {

@@ -2,7 +2,7 @@ package audit
 
 import "time"
 
-// State is what the record of a table keeps of its audit. The zero value stands for a mirror of weft 0.5.0 or earlier.
+// State is what the record of a table keeps of its audit. The zero value stands for a mirror that has never had one.
 type State struct {
 	// Repairs says that the mirror has had an audit from its start. Any other mirror only reports, unless its job sets a period.
 	Repairs bool `json:"repairs,omitempty"`

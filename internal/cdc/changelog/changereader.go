@@ -26,7 +26,7 @@ type ChangePlan struct {
 	// LooksUpRows says that only the keys come from the log, because the schema has changed between the changes. A logged
 	// value may then belong to an earlier column with the same name.
 	LooksUpRows bool `json:"looks_up_rows,omitempty"`
-	// Topic is nil unless the source is a Replayer, and in the plans of weft 0.5.0.
+	// Topic is nil unless the source is a Replayer. A stored plan may lack it even then.
 	Topic *TopicPlan `json:"topic,omitempty"`
 }
 

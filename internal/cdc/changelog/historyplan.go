@@ -89,7 +89,7 @@ type Mark struct {
 	State cdc.TableState `json:"state"`
 	// Seen is At, or a later position after a copy. It is "" until the run of that copy has succeeded.
 	Seen cdc.Position `json:"seen,omitempty"`
-	// Notes are what a DDLClassifier wants to know about the table at At. The marks of weft 0.4.0 lack them.
+	// Notes are what a DDLClassifier wants to know about the table at At. They are empty if they are unknown.
 	Notes json.RawMessage `json:"notes,omitempty"`
 	// Source and Target name both ends.
 	Source string `json:"source"`

@@ -49,7 +49,7 @@ type Extent struct {
 	Blocks [][2]int64 `json:"blocks,omitempty"`
 	// Changes is the number of those that count. The blocks may have further ones, which a gap has taken back.
 	Changes int64 `json:"changes,omitempty"`
-	// AreNew says that the target certainly has none of them yet. The log ranges of weft 0.5.0 never say so.
+	// AreNew says that the target certainly has none of them yet. It is false if that is unknown.
 	AreNew bool `json:"new,omitempty"`
 }
 

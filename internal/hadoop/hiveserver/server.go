@@ -56,7 +56,7 @@ func firstOf[T any](ctx context.Context, o Options, use func(*server) (T, error)
 		}
 	}
 	slices.SortStableFunc(failures, func(a, b error) int { return cmp.Compare(rank(a), rank(b)) })
-	return none, classified(op, errors.Join(failures...))
+	return none, fault.Connecting(classified(op, errors.Join(failures...)))
 }
 
 func rank(err error) int {

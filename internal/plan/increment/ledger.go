@@ -148,7 +148,7 @@ func (l *ledgerPositions) fetch(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if cached.Location != "" && !cached.Recorded { // a release without histories has moved it
+		if cached.Location != "" && !cached.Recorded { // a run that keeps no history has moved it
 			continue
 		}
 		if plan := l.target.Plan; plan != nil {

@@ -199,7 +199,7 @@ func (start *StartPoint) isAsRead(ctx context.Context, database *sqlread.Reader,
 	counts, err := database.CountRanges(ctx, ranges)
 	for i, count := range counts {
 		l := runs[i]
-		if l.RowsRead == 0 { // weft 0.7.0 has counted only the written rows, and its jobs have never looked back
+		if l.RowsRead == 0 { // only the written rows are known, and such a run has not looked back
 			if count > l.Rows {
 				return false, nil
 			}

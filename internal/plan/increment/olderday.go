@@ -29,7 +29,7 @@ func (s *search) findLaterDay() (later *job.Increment) {
 		if n.Kind == job.SetByHand {
 			break
 		}
-		n.LogicalDate = cmp.Or(n.LogicalDate, s.releasedDateOf(n))
+		n.LogicalDate = cmp.Or(n.LogicalDate, s.dateInLedger(n))
 		if !n.KeepsPosition && n.LogicalDate.After(newest) {
 			newest = n.LogicalDate
 			later = &n
@@ -77,4 +77,13 @@ func (s *search) refuseOldDay(later *job.Increment) error {
 func (s *search) describeOldDay(later *job.Increment) string {
 	return fmt.Sprintf("run %s has loaded the logical date %s, and this run has the older date %s",
 		job.WithoutTableRuns(later.Run), later.LogicalDate.Format(time.RFC3339), s.increment.LogicalDate.Format(time.RFC3339))
+}
+
+// dateInLedger returns the logical date of a run whose entry has none. It is zero if the ledger no longer has that run among
+// its recent loads.
+func (s *search) dateInLedger(n job.Increment) time.Time {
+	if load := s.recent[n.Run]; load.Planned.Equal(n.Planned) {
+		return load.LogicalDate
+	}
+	return time.Time{}
 }

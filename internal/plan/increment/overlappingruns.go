@@ -72,7 +72,7 @@ func Resume(ctx context.Context, o Options, p *job.Plan) (err error) {
 // checkOthers fails if a run on an overlapping position is alive. It returns checkpoint.ErrOvertaken if another
 // run has moved rows of this one since the search. Such a run leaves one of three traces:
 //
-//	it has moved another position        refuseProgress; earlier versions of weft leave no other trace
+//	it has moved another position        refuseProgress; a run without a history leaves no other trace
 //	it has added to a history            refuseNewLoads; a back-fill or an old window moves no position
 //	it has moved this run's position     checkpoint.Root.Overtaken, which the commit calls again
 func (start *StartPoint) checkOthers(ctx context.Context, o Options) (err error) {

@@ -104,7 +104,7 @@ func (s *search) windowOfVariables(here []load) []load {
 	selectsDay := s.Stream.Source.Reread == "" && s.hasTimeOfVariable(s.Stream.Source.Condition)
 	return filter(here, func(l load) bool {
 		hadSameDates := isDated && l.isOneRun() && maps.Equal(l.Variables, s.Spec.Variables)
-		beganDay := selectsDay && l.Variables == nil && l.From == "" // earlier versions kept no variables
+		beganDay := selectsDay && l.Variables == nil && l.From == "" // its variables are unknown
 		return l.selectsSame() && (s.repeats(l) || hadSameDates || beganDay)
 	})
 }

@@ -66,7 +66,7 @@ type search struct {
 	isInLedger bool
 	// isStored says that the start is decided, and stored in its position.
 	isStored bool
-	old      *checkpoint.Position // set by weft 0.1.0, if it is unknown which rows were read
+	old      *checkpoint.Position // a position whose stream has stayed unknown
 }
 
 // FindStart finds the position that the next run of an incremental job continues after. It changes nothing
@@ -154,7 +154,7 @@ func (s *search) readPositions(ctx context.Context) (err error) {
 
 // findPosition chooses the position of a stream.
 func (s *search) findPosition(ctx context.Context) error {
-	if err := s.convertOld(ctx); err != nil {
+	if err := s.findUnknownStream(ctx); err != nil {
 		return err
 	}
 	if s.Stream.Source.Name == "" {

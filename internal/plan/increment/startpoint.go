@@ -31,7 +31,7 @@ type StartPoint struct {
 
 	setBy string // the run that has read up to Location
 	found string // the fingerprint of the positions among which this one was found
-	// converted is the position of weft 0.1.0 with its stream; nil if there is none. A run of
+	// converted is the position whose stream findUnknownStream has found; nil if there is none. A run of
 	// another stream must store it, because its commit replaces the old file.
 	converted *checkpoint.Position
 

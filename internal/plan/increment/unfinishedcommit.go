@@ -16,7 +16,7 @@ import (
 
 // checkUnfinished refuses to continue after a run that has stopped within its commit.
 func (s *search) checkUnfinished(ctx context.Context, loads []load) error {
-	recent := 24 // earlier releases let a job with one table go on after such a run; each costs a read
+	recent := 24 // the history of a single table may go on after such a run; each costs a read
 	if s.Spec.Table != nil {
 		recent = 1
 	}

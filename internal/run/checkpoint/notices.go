@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 )
 
 // Notices is what the notices of a job keep from one run to the next. Only jobs with receivers store it.
@@ -50,6 +51,10 @@ func (r Root) Notices(ctx context.Context, name, route string) (_ Notices, store
 		return r.Notices(ctx, job.WithRoute(name, route), "")
 	}
 	n.Route = cmp.Or(n.Route, route)
+	for receiver, told := range n.Receivers {
+		told.HasUnsentSourceChange = told.HasUnsentSourceChange || upgrade.HasChangeOfSource(told.UnsentChanges)
+		n.Receivers[receiver] = told
+	}
 	return *n, name, nil
 }
 

@@ -16,11 +16,12 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // plan.json has the splits last, each on a line of its own. So a container reads only the first line, and a
-// master never holds all splits in their decoded form. Older releases wrote the same JSON in other lines.
+// master never holds all splits in their decoded form.
 const (
 	splitsBegin = `,"splits":[`
 	splitsEnd   = `]}`
@@ -153,60 +154,68 @@ func (f Folder) putPlan(ctx context.Context, data []byte) error {
 func (f Folder) Plan(ctx context.Context) (*job.Plan, error) {
 	p, err := get[job.Plan](ctx, f, planName)
 	if err == nil {
-		p.UseOlderRules()
+		upgrade.KeepPlannedConversions(p.ToolSessions, p.Columns, p.Target)
 	}
 	return p, err
 }
 
 // PlanWithoutSplits is Plan, but does not read the splits.
 func (f Folder) PlanWithoutSplits(ctx context.Context) (*job.Plan, error) {
-	return f.readPlan(ctx, func(*job.Plan, *bufio.Reader) error { return nil })
+	return f.readPlan(ctx, func(io.Reader) error { return nil })
 }
 
 // PackedPlan is Plan, but returns the splits beside it.
 func (f Folder) PackedPlan(ctx context.Context) (p *job.Plan, splits *Splits, err error) {
-	p, err = f.readPlan(ctx, func(p *job.Plan, lines *bufio.Reader) (err error) {
-		if lines == nil {
-			splits, err = PackSplits(p.Splits)
-		} else {
-			splits, err = readSplits(lines)
-		}
+	p, err = f.readPlan(ctx, func(lines io.Reader) (err error) {
+		splits, err = readSplits(lines)
 		return err
 	})
 	return p, splits, err
 }
 
-// readPlan returns the plan without splits. Before that it calls then with the lines of the splits. For a file of
-// an older release, then gets a plan with splits and no lines.
-func (f Folder) readPlan(ctx context.Context, then func(*job.Plan, *bufio.Reader) error) (_ *job.Plan, err error) {
+// readPlan returns the plan without splits. Before that it calls then with the lines of the splits.
+func (f Folder) readPlan(ctx context.Context, then func(io.Reader) error) (_ *job.Plan, err error) {
 	name := path.Join(f.Dir, planName)
 	file, err := f.openPlan(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
-	lines := bufio.NewReaderSize(file, readBytes)
-	text, err := lines.ReadBytes('\n')
-	if head, ok := bytes.CutSuffix(text, []byte(splitsBegin+"\n")); ok {
-		text = append(head, '}')
-	} else if err == nil || err == io.EOF {
-		var rest []byte
-		rest, err = io.ReadAll(lines)
-		text, lines = append(text, rest...), nil
-	}
+	head, lines, err := readPlanHead(file)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
 	p := new(job.Plan)
-	if err := json.Unmarshal(text, p); err != nil {
+	if err := json.Unmarshal(head, p); err != nil {
 		return nil, fmt.Errorf("read %s: %w: %w", name, ErrCorrupt, err)
 	}
-	if err := then(p, lines); err != nil {
+	if err := then(lines); err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
-	p.Splits = nil
-	p.UseOlderRules()
+	upgrade.KeepPlannedConversions(p.ToolSessions, p.Columns, p.Target)
 	return p, nil
+}
+
+// readPlanHead returns the JSON of a plan without its splits, and a reader of their lines.
+func readPlanHead(file io.Reader) (head []byte, splits io.Reader, _ error) {
+	lines := bufio.NewReaderSize(file, readBytes)
+	first, err := lines.ReadBytes('\n')
+	if head, ok := bytes.CutSuffix(first, []byte(splitsBegin+"\n")); ok {
+		return append(head, '}'), lines, nil
+	}
+	if err != nil && err != io.EOF {
+		return nil, nil, err
+	}
+	rest, err := io.ReadAll(lines)
+	if err != nil {
+		return nil, nil, err
+	}
+	plan, err := upgrade.PlanInLines(append(first, rest...))
+	if err != nil {
+		return nil, nil, fmt.Errorf("%w: %w", ErrCorrupt, err)
+	}
+	head, rest, _ = bytes.Cut(plan, []byte(splitsBegin+"\n"))
+	return append(head, '}'), bytes.NewReader(rest), nil
 }
 
 func (f Folder) openPlan(ctx context.Context) (io.ReadCloser, error) {

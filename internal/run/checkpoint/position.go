@@ -19,8 +19,10 @@ import (
 //
 //	jobs/<job>/<source>/streams/<id>/position.json   of one stream
 //	jobs/<job>/<source>/streams/<id>/owner/          the run that reads it; see package hold
-//	jobs/<job>/<source>/position.json                the one that was set last, which is
-//	                                                 the only one that weft 0.1.0 knows
+//	jobs/<job>/<source>/position.json                the one that was set last, without its history
+//
+// The last file is the only one of a position without a stream, and the next commit of any stream replaces that position.
+// It also tells other jobs the source in one small read; see NewestPositions.
 //
 // A job with many tables has tables/<job>/<table>/ in the place of jobs/<job>/.
 type Position struct {
@@ -29,10 +31,9 @@ type Position struct {
 	Location string `json:"location"`
 	// Run is the one that set it.
 	Run string `json:"run"`
-	// Stream is what was read up to Location; nil if weft 0.1.0 set it.
+	// Stream is what was read up to Location; nil if it is unknown, or if the reader has no streams.
 	Stream *job.Stream `json:"stream,omitempty"`
-	// History lists the successful runs, oldest first. Recorded is false if an earlier version of weft
-	// has set the position, and has kept no history.
+	// History lists the successful runs, oldest first. Recorded is false if they are unknown.
 	History  []job.Increment `json:"history,omitempty"`
 	Recorded bool            `json:"recorded,omitempty"`
 	// KnownRows count only if they end at Location. They may be nil.
@@ -94,7 +95,7 @@ func (r Root) positions(name, sourceKey string) Folder {
 	return Folder{FS: r.FS, Dir: path.Join(r.jobDir(name), job.ID(sourceKey))}
 }
 
-// streamFolder returns the folder of a stream's position. For nil it returns the one that weft 0.1.0 uses.
+// streamFolder returns the folder of a stream's position. For nil it returns that of the source.
 func (r Root) streamFolder(name, sourceKey string, s *job.Stream) Folder {
 	f := r.positions(name, sourceKey)
 	if s != nil {
@@ -119,8 +120,7 @@ func (r Root) position(ctx context.Context, name string, f Folder) (Position, er
 	return *p, nil
 }
 
-// Positions returns the positions of all streams, and that of weft 0.1.0 if no later
-// version has replaced it.
+// Positions returns the positions of all streams. One without a stream comes first, until a commit has replaced it.
 func (r Root) Positions(ctx context.Context, name, sourceKey string) ([]Position, error) {
 	newest, err := r.Position(ctx, name, sourceKey)
 	if err != nil {
@@ -153,7 +153,7 @@ func (r Root) streams(ctx context.Context, name, dir string) ([]Position, error)
 	return list, nil
 }
 
-// AllPositions returns a job's positions for all sources, except those of weft 0.1.0.
+// AllPositions returns a job's positions for all sources, except those without a stream.
 func (r Root) AllPositions(ctx context.Context, name string) ([]Position, error) {
 	dir := r.jobDir(name)
 	entries, err := r.FS.List(ctx, dir)
@@ -244,8 +244,7 @@ func (r Root) StreamPosition(ctx context.Context, name, sourceKey string, s *job
 	return r.position(ctx, name, r.streamFolder(name, sourceKey, s))
 }
 
-// SetPosition replaces the position of a stream, and the one that weft 0.1.0 reads. It may
-// be repeated.
+// SetPosition replaces the position of a stream, and the one that was set last. It may be repeated.
 func (r Root) SetPosition(ctx context.Context, name, sourceKey string, p Position) error {
 	if p.Stream != nil {
 		if err := r.setPosition(ctx, name, r.streamFolder(name, sourceKey, p.Stream), p); err != nil || r.Table != "" {
@@ -265,7 +264,7 @@ func (r Root) setPosition(ctx context.Context, name string, f Folder, p Position
 }
 
 // BeginStream stores the start position of a run that holds its stream. This is needed if
-// the stream is new, or if an earlier version of weft read it last.
+// the stream is new, or if its history is unknown.
 func (r Root) BeginStream(ctx context.Context, name, sourceKey string, p Position) error {
 	f := r.streamFolder(name, sourceKey, p.Stream)
 	known, err := r.position(ctx, name, f)

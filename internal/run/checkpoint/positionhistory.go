@@ -18,7 +18,7 @@ func (r Root) Record(ctx context.Context, name string, plan *job.Plan, done job.
 	if err != nil {
 		return err
 	}
-	if p.Stream != nil && !p.Recorded { // an earlier version of weft has moved it since
+	if p.Stream != nil && !p.Recorded { // a run that keeps no history has moved it since
 		return p.overtakes(name, plan)
 	}
 	isRecorded := slices.ContainsFunc(p.History, func(n job.Increment) bool { return n.Run == done.Run && n.Planned.Equal(done.Planned) })

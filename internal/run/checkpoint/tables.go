@@ -87,8 +87,8 @@ func (f Folder) isUnusedTable(entries []fsys.Info) bool {
 	return isTable && !slices.ContainsFunc(entries, func(e fsys.Info) bool { return e.Name != tableName })
 }
 
-// storedTable returns the table of a table's run; fs.ErrNotExist if it has not begun. Only the folders of earlier releases and
-// those on object stores have their own copy.
+// storedTable returns the table of a table's run; fs.ErrNotExist if it has not begun. A folder may have its own copy, as
+// those on object stores do.
 func (f Folder) storedTable(ctx context.Context, parent Folder) (*job.Table, error) {
 	own, missing := get[job.Table](ctx, f, tableName)
 	if !errors.Is(missing, fs.ErrNotExist) {

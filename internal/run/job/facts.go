@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -143,5 +144,11 @@ func knownFacts(stored Facts, reason plugins.Reason, cause, hint string) Facts {
 	if stored.FrontEnd != "" {
 		return stored
 	}
-	return releasedFacts(reason, cause, hint)
+	told := upgrade.FactsOfFailure(reason, cause, hint)
+	f := Facts{Connection: told.Connection, IsAboutPassword: told.IsAboutPassword, Limit: LimitKind(told.Limit),
+		Constraint: told.Constraint, IsOvertaken: told.IsOvertaken}
+	if told.IsAboutForeignKeys {
+		f.Step = StepForeignKeys
+	}
+	return f
 }

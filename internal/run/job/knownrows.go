@@ -31,7 +31,7 @@ type KnownRows struct {
 	// LowestWaiting is the lowest value that these rows have in the first column of the key; "" if it is unknown.
 	LowestWaiting string `json:"lowest_waiting,omitempty"`
 	rowdigest.Set
-	// Older is nil if the digests are lost, and in the positions of weft 0.9.0.
+	// Older is nil if the digests are lost, or if those rows are unknown.
 	Older *OlderRows `json:"older,omitempty"`
 }
 

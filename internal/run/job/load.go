@@ -14,7 +14,7 @@ import (
 )
 
 // Start says how the client has started a run. The ledger of the target orders its loads by it. It is zero for the rounds
-// of a repeated run, and for runs of weft 0.6.0.
+// of a repeated run, and if it is unknown.
 type Start struct {
 	// IsNamed says that the user has chosen the run id.
 	IsNamed bool `json:"named,omitempty"`
@@ -39,7 +39,7 @@ func (s Start) OrderingDate() time.Time {
 	return s.LogicalDate
 }
 
-// HasLedger is false for the rounds of a repeated run and for runs of weft 0.6.0, which a ledger may not know.
+// HasLedger is false for a run without a Start, which a ledger may not know.
 func (s Start) HasLedger() bool { return !s.FirstTry.IsZero() }
 
 // LedgerPlace says where the loads of a target are recorded.

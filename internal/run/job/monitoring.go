@@ -42,7 +42,7 @@ type Monitoring struct {
 	Lineage Lineage `json:"lineage"`
 	// Notices are the receivers of the site and of the job. One whose secret is missing has no URL.
 	Notices []NamedReceiver `json:"notices,omitempty"`
-	// Route and Key are the NoticeRoute and the NoticeKey of the job's spec. weft 0.9.0 has stored no Key.
+	// Route and Key are the NoticeRoute and the NoticeKey of the job's spec. Without a Key, Route takes its place.
 	Route string `json:"route,omitempty"`
 	Key   string `json:"key,omitempty"`
 	// UUID is the id of the execution in OpenLineage.

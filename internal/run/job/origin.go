@@ -2,7 +2,7 @@ package job
 
 // Origin says which saved job a Spec is. Its name does not say that, because two files may have one name.
 type Origin struct {
-	// File is the absolute path of the job's file. It is empty for a command, and in runs of weft 0.9.0.
+	// File is the absolute path of the job's file. It is empty for a command, and if it is unknown.
 	File string `json:"job_file,omitempty"`
 	// TeamFile is the job's file within the job folder of a team. It is empty for any other job.
 	TeamFile string `json:"team_file,omitempty"`

@@ -36,8 +36,7 @@ type Plan struct {
 	Source []plugins.Column `json:"source_columns,omitempty"`
 	// MayHaveVersions says that the source is a table that does not declare the key of the upsert as unique.
 	MayHaveVersions bool `json:"versions,omitempty"`
-	// UndeclaredKey is that key. weft 0.8.0 has not stored it.
-	// A plan without it always respects later days.
+	// UndeclaredKey is that key; nil if it is unknown. A plan without it always respects later days.
 	UndeclaredKey *UpsertKey `json:"undeclared_key,omitempty"`
 	// HidesPosition says that a transform hides the increasing column, so that its locations must not be shown.
 	HidesPosition bool `json:"hides_position,omitempty"`
@@ -45,11 +44,11 @@ type Plan struct {
 	Definition *plugins.Definition `json:"definition,omitempty"`
 	// SourceDigest tells whether the columns or keys of the source have changed since. It is empty if nothing can tell that.
 	SourceDigest string `json:"source_digest,omitempty"`
-	// ToolSessions is that of plugins.Setup. A plan of a FlinkX or DataX job without it has the rules of weft 0.2.0.
+	// ToolSessions is that of plugins.Setup. A plan of a FlinkX or DataX job without it has the older rules.
 	// Those are sessions in UTC, the older conversions and the older defaults of text files. They do not cover the elements of
 	// nested values in text files, nor what the plugins for HBase, Elasticsearch and streams make of a value.
 	ToolSessions bool `json:"tool_sessions,omitempty"`
-	// HashesDigits is set in each plan after weft 0.4.0. It is the opposite of plugins.Setup.HashesDoubles.
+	// HashesDigits is set in each new plan. It is the opposite of plugins.Setup.HashesDoubles.
 	HashesDigits bool `json:"hashes_digits,omitempty"`
 	// Survey is what the writer has noted about its target; see plugins.TargetRecorder.
 	Survey string `json:"survey,omitempty"`
@@ -107,11 +106,10 @@ type Plan struct {
 	Until         string `json:"until,omitempty"`
 	// SourceKey names the tables and the column of these positions; see plugins.IncrementalReader.Grows.
 	SourceKey string `json:"grows,omitempty"`
-	// Stream is the stream that the run reads. It is nil if the reader has no streams, and in
-	// plans of weft 0.1.0.
+	// Stream is the stream that the run reads. It is nil if the reader has no streams, or if it is unknown.
 	Stream *Stream `json:"stream,omitempty"`
-	// Increment is the run's entry for the history of its position. It is nil without a Stream, and
-	// in plans of weft 0.2.0, which also lack the following fields.
+	// Increment is the run's entry for the history of its position. It is nil without a Stream.
+	// A plan without it adds to no history, and lacks the following fields.
 	Increment *Increment `json:"increment,omitempty"`
 	// Position is where the position was. A window or a back-fill starts elsewhere, and has a Limit: see
 	// plugins.Setup.Until.
@@ -143,22 +141,9 @@ func (p *Plan) PositionBefore() string {
 	return p.Position
 }
 
-// isOlder reports whether weft 0.2.0 or an earlier one has made the plan of a FlinkX or DataX job.
+// isOlder reports whether the plan of a FlinkX or DataX job has the older rules; see ToolSessions.
 func (p *Plan) isOlder(d plugins.Dialect) bool {
 	return plugins.RulesOf(d, "") != "" && !p.toolSessions(d)
-}
-
-// UseOlderRules gives the columns of a stored plan the conversions with which its run has begun. Only
-// the plans of FlinkX and DataX jobs have rules.
-func (p *Plan) UseOlderRules() {
-	if p.ToolSessions {
-		return
-	}
-	for _, columns := range [][]plugins.Column{p.Columns, p.Target} {
-		for i := range columns {
-			columns[i].Rules = columns[i].Rules.Older()
-		}
-	}
 }
 
 // toolSessions returns plugins.Setup.ToolSessions. A plan without columns is still being made,
@@ -187,15 +172,15 @@ type Stream struct {
 	FirstServers [][]string `json:"first_servers,omitempty"`
 	// TargetID is a digest of the plugins.Site of Target. It is empty if that has not named itself, or has no ledger.
 	TargetID string `json:"target_id,omitempty"`
-	// SourceKey is that of the plan. Earlier versions did not store it.
+	// SourceKey is that of the plan; empty if it is unknown.
 	SourceKey string `json:"grows,omitempty"`
-	// Shared is the position that weft 0.1.0 kept for all streams of the job, if this stream
+	// Shared is the location of a position whose stream was unknown, if this stream
 	// continued from it. Other streams may have been read up to there.
 	Shared string `json:"shared,omitempty"`
 	// Earlier holds the first step and the last steps before Source, oldest first.
 	Earlier []Step `json:"earlier,omitempty"`
 	// Dropped has all rows of the first step and of those that were dropped from Earlier; see
-	// plugins.ConditionWidener. It is nil if none was dropped, and in positions of earlier versions.
+	// plugins.ConditionWidener. It is nil if none was dropped, or if they are unknown.
 	Dropped *plugins.Stream `json:"dropped,omitempty"`
 	// Overruled has the locations of the other positions that overlapped when an operator set this
 	// one, by Key. They do not count while they stay there.

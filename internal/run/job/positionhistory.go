@@ -20,7 +20,7 @@ type Increment struct {
 	Run string `json:"run,omitempty"`
 	// Planned is the time of the run's plan.
 	Planned time.Time `json:"planned,omitzero"`
-	// LogicalDate is the time for which a scheduler has run the job. It is zero if none was named, and in entries of weft 0.7.0.
+	// LogicalDate is the time for which a scheduler has run the job. It is zero if none was named, or if it is unknown.
 	LogicalDate time.Time `json:"logical_date,omitzero"`
 	// From is exclusive and Until inclusive. A table that has no value in From was read from Source.Start on.
 	From  string `json:"from"`
@@ -42,7 +42,7 @@ type Increment struct {
 	// Rows were written. Partitions got them; they are listed only for plugins.RemovesPartitions.
 	Rows       int64    `json:"rows"`
 	Partitions []string `json:"partitions,omitempty"`
-	// RowsRead also counts the dirty and the filtered rows. It is 0 in the entries of weft 0.7.0.
+	// RowsRead also counts the dirty and the filtered rows. It is 0 if it is unknown.
 	RowsRead int64 `json:"rows_read,omitempty"`
 	// RowsLookedBack is the part of RowsRead that lies below From, or has a NULL. The plan has counted it.
 	RowsLookedBack int64 `json:"rows_looked_back,omitempty"`

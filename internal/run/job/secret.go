@@ -18,6 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/support/secrettext"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -317,8 +318,7 @@ func Decrypt(s *Spec, key []byte) (*Spec, []string, error) {
 }
 
 // QuoteNumericSecrets returns a copy of a stored spec that can be compared with a loaded one.
-// Release 0.1.0 stored a password without quotes as a number. Such a number becomes a secret
-// string if loaded has the same secret in its place.
+// A number becomes a secret string if loaded has the same secret in its place.
 func (s *Spec) QuoteNumericSecrets(loaded *Spec) *Spec {
 	secrets, err := loaded.EncryptedSecrets()
 	if err != nil {
@@ -327,18 +327,9 @@ func (s *Spec) QuoteNumericSecrets(loaded *Spec) *Spec {
 	out := *s
 	out.Secrets = slices.Clone(s.Secrets)
 	for i, side := range []*Side{&out.Reader, &out.Writer} {
-		root, problems := jsontree.Parse(side.Config, jsontree.Standard)
-		if jsontree.HasFatal(problems) {
-			return s
-		}
-		jsontree.Visit(root, jsontree.Number, [...]string{"/reader", "/writer"}[i], "", func(n *jsontree.Node, pointer, _ string) {
-			if secrets[pointer] == n.Text {
-				n.Kind, out.Secrets = jsontree.String, append(out.Secrets, pointer)
-			}
-		})
-		if len(out.Secrets) > len(s.Secrets) {
-			side.Config = root.JSON()
-		}
+		var quoted []string
+		side.Config, quoted = upgrade.QuoteNumericSecrets(side.Config, [...]string{"/reader", "/writer"}[i], secrets)
+		out.Secrets = append(out.Secrets, quoted...)
 	}
 	return &out
 }

@@ -80,7 +80,7 @@ func (f *Findings) Report(severity plugins.Severity, key, format string, args ..
 // Connection returns the outermost error in the chain of err that is the failure of a new connection; nil if there is none.
 func Connection(err error) *plugins.Error {
 	e, ok := errors.AsType[*plugins.Error](err)
-	if !ok || e.IsConnecting || isReleasedConnecting(e) {
+	if !ok || e.IsConnecting {
 		return e
 	}
 	return Connection(e.Err)

@@ -83,7 +83,7 @@ func at(d *plugins.Definition, i int, likelyName string) plugins.Omission {
 	if i < len(d.Omissions) && d.Omissions[i].Text == d.Omitted[i] {
 		return d.Omissions[i]
 	}
-	return readReleased(d.Omitted[i], likelyName)
+	return readPlainText(d.Omitted[i], likelyName)
 }
 
 // Find returns the first omission of a kind that concerns a name. d may be nil.

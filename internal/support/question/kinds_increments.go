@@ -16,7 +16,7 @@ const (
 	RestoredTarget Kind = "restored-target"
 	// EmptiedTarget: the target of an increment or an inbox is missing or empty, or an SQL table has lost most rows of the last runs.
 	EmptiedTarget Kind = "emptied-target"
-	// ArchivedRows: a table that an earlier release has synced by a column would lose its first row in a comparison.
+	// ArchivedRows: a table that was synced by a column, and may be an archive, would lose its first row in a comparison.
 	ArchivedRows Kind = "archived-rows"
 )
 
@@ -28,7 +28,7 @@ const (
 	Keep     = "keep"
 )
 
-// UnmarshalText implements encoding.TextUnmarshaler. weft 0.9.0 has stored a kind of its own for the target of an inbox.
+// UnmarshalText implements encoding.TextUnmarshaler. Stored questions and answers have two names for EmptiedTarget.
 func (k *Kind) UnmarshalText(text []byte) error {
 	if *k = Kind(text); *k == "emptied-inbox" {
 		*k = EmptiedTarget
@@ -36,7 +36,7 @@ func (k *Kind) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// Current returns the name that an answer has now. In weft 0.9.0, Restart has loaded an emptied target again.
+// Current returns the name under which an answer is stored. For an emptied target, Restart is another name for Reload.
 func (q Question) Current(answer string) string {
 	if q.Kind == EmptiedTarget && answer == Restart {
 		return Reload
@@ -74,7 +74,7 @@ var incrementKinds = map[Kind]guard{
 
 // Warning returns the message of a question that a run asks although it succeeds.
 func (k Kind) Warning() string {
-	if k == EmptiedTarget { // the results of weft 0.9.0 have this warning
+	if k == EmptiedTarget { // only a stored result has this warning
 		return "the target has been emptied since the last run, and gets only the new rows"
 	}
 	return "the day stays as it is, because a later day exists"

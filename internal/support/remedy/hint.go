@@ -110,7 +110,7 @@ func Of(hint string, a plugins.Advice) plugins.Advice {
 	if a.String() == hint {
 		return a
 	}
-	return readReleased(hint)
+	return readPlainText(hint)
 }
 
 // OfFinding returns the hint of a finding.

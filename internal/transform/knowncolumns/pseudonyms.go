@@ -10,8 +10,8 @@ import (
 // WithPseudonyms adds the version of the pseudonyms that a run writes; 0 if it writes none.
 func (l List) WithPseudonyms(version int) List { return l + listOf([]entry{pseudonymsEntry(version)}) }
 
-// Pseudonyms returns the version that the run of the list may have written; 0 if it has written none. weft 0.6.0 has
-// stored no version, and had only the first one.
+// Pseudonyms returns the version that the run of the list may have written; 0 if it has written none. A list that hides
+// columns and names no version has the first one.
 func (l List) Pseudonyms() int {
 	if version, ok := l.namedPseudonyms(); ok || !l.HidesAny() {
 		return version

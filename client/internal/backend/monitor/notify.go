@@ -163,11 +163,10 @@ func (e ending) tell(to job.Receiver, told *checkpoint.Notified, send func(Notic
 			told.Dirty, told.UnsentDirty = e.at, 0
 		}
 	}
-	unsent := told.UnsentChanges
-	changes := slices.Concat(unsent, e.changes)
+	changes := slices.Concat(told.UnsentChanges, e.changes)
 	told.UnsentChanges = changes[max(len(changes)-maxUnsentChanges, 0):]
 	schema := e.notice(job.EventSchema)
-	schema.hasSourceChange = e.hasSourceChange || told.HasUnsentSourceChange || slices.ContainsFunc(unsent, isReleasedChangeOfSource)
+	schema.hasSourceChange = e.hasSourceChange || told.HasUnsentSourceChange
 	told.HasUnsentSourceChange = schema.hasSourceChange
 	if schema.Changes = changes; len(changes) > 0 && send(schema) {
 		told.UnsentChanges, told.HasUnsentSourceChange = nil, false

@@ -37,7 +37,7 @@ type renaming struct {
 	By   string `json:"by"`
 	// Children are the job files that name From in their schedules.
 	Children []string `json:"children,omitempty"`
-	// Identity is the record that identifies the renamed job. weft 0.9.0 has stored none.
+	// Identity is the record that identifies the renamed job. It is zero if it is unknown.
 	Identity identity.Record `json:"identity,omitzero"`
 }
 

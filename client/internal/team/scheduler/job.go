@@ -27,7 +27,7 @@ type Job struct {
 	// IsNew says that the schedule has been paused since it began. Another tool may still load its days, so the planned
 	// times of that pause get no runs, unless the schedule has LoadedUntil.
 	IsNew bool `json:"new,omitempty"`
-	// First is the first time that the schedule has planned. It is zero in the state of release 0.8.0.
+	// First is the first time that the schedule has planned. It is zero if it is unknown.
 	First time.Time `json:"first,omitzero"`
 	// ChildSince is when the schedule got its first parent. The job need not read their earlier loads.
 	ChildSince time.Time `json:"child_since,omitzero"`

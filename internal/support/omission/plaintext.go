@@ -6,12 +6,11 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// The plans of weft 0.6.0 and the definitions of other modules' plugins have only the texts of their omissions. This file
-// is the only code that searches these texts.
+// A plugin may fill only Definition.Omitted, and so may a stored plan. This file is the only code that searches these texts.
 
-// releasedSubjects has the first words of the texts of weft 0.6.0. They must not follow later changes of the messages.
+// plainSubjects has the first words of such texts. They must not follow later changes of the messages.
 // The first match counts.
-var releasedSubjects = []struct {
+var plainSubjects = []struct {
 	words   string
 	kind    Kind
 	hasName bool
@@ -34,10 +33,10 @@ var releasedSubjects = []struct {
 	{"counter of", Sequence, false},
 }
 
-// readReleased returns the omission that a text describes. A name ends at the first colon, unless it is likelyName, which
+// readPlainText returns the omission that a text describes. A name ends at the first colon, unless it is likelyName, which
 // may contain colons.
-func readReleased(text, likelyName string) plugins.Omission {
-	for _, subject := range releasedSubjects {
+func readPlainText(text, likelyName string) plugins.Omission {
+	for _, subject := range plainSubjects {
 		rest, isMatch := strings.CutPrefix(text, subject.words)
 		if !isMatch {
 			continue

@@ -13,20 +13,18 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
-// This file has what only the runs of earlier releases need.
-//
-// weft 0.6.0 has written no ledger. Only the run folders tell that one of its runs has overtaken another one.
+// A ledger may not know a run whose job has no job.Start. Only the run folders tell that one such run has overtaken
+// another one.
 
-// releasedRun is another run of the job that has the same writer, and no entry in a ledger.
-type releasedRun struct {
+// unrecordedRun is another run of the job that has the same writer, and no entry in a ledger.
+type unrecordedRun struct {
 	id             string
 	hasOtherSource bool
 }
 
-func (n *NewStart) releasedRunsOfTarget(ctx context.Context, at operation.Place) (others []releasedRun, _ error) {
+func (n *NewStart) unrecordedRunsOfTarget(ctx context.Context, at operation.Place) (others []unrecordedRun, _ error) {
 	stored, err := n.Folder.Spec(ctx)
 	if err != nil {
 		return nil, err
@@ -41,7 +39,7 @@ func (n *NewStart) releasedRunsOfTarget(ctx context.Context, at operation.Place)
 	for _, run := range runs {
 		otherReader, otherWriter, err := maskedSidesOf(ctx, n.root.Run(run.ID), run.Spec)
 		if err == nil && run.ID != n.ID && otherWriter == writer { // a damaged folder belongs to no job
-			others = append(others, releasedRun{id: run.ID, hasOtherSource: otherReader != reader})
+			others = append(others, unrecordedRun{id: run.ID, hasOtherSource: otherReader != reader})
 		}
 	}
 	return others, err
@@ -64,8 +62,8 @@ func maskedSidesOf(ctx context.Context, folder checkpoint.Folder, stored *job.Sp
 	return string(readerJSON), string(writerJSON), errors.Join(readerErr, writerErr)
 }
 
-// releasedLoads returns the entries that the committed ones of these runs would have for a table.
-func releasedLoads(ctx context.Context, listRuns func() ([]releasedRun, error), t *openrun.Run, own ledger.Request) (loads []ledger.Load, _ error) {
+// unrecordedLoads returns the entries that the committed ones of these runs would have for a table.
+func unrecordedLoads(ctx context.Context, listRuns func() ([]unrecordedRun, error), t *openrun.Run, own ledger.Request) (loads []ledger.Load, _ error) {
 	if t.Spec.Start.HasLedger() || len(own.Respects) == 0 {
 		return nil, nil
 	}
@@ -95,7 +93,7 @@ func releasedLoads(ctx context.Context, listRuns func() ([]releasedRun, error), 
 	return loads, nil
 }
 
-// firstTryOf returns when a stored run was first started; zero if that is unknown. weft 0.6.0 has not stored it in the job.
+// firstTryOf returns when a stored run was first started; zero if that is unknown.
 func firstTryOf(ctx context.Context, folder checkpoint.Folder, stored *job.Spec) time.Time {
 	if stored.Start.HasLedger() || stored.Repeats() {
 		return stored.Start.FirstTry
@@ -105,9 +103,4 @@ func firstTryOf(ctx context.Context, folder checkpoint.Folder, stored *job.Spec)
 		return time.Time{}
 	}
 	return began.UTC()
-}
-
-// ranSqoopInUTC reports whether weft 0.6.0 has stored a command of Sqoop. That release has set no time zone in its sessions.
-func ranSqoopInUTC(stored, open *job.Spec) bool {
-	return open.FrontEnd() == remedy.Sqoop && stored.Setting.SessionZone == ""
 }

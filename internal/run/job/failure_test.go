@@ -6,7 +6,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
-func TestFactsOfReleasedResults(t *testing.T) {
+func TestFactsOfResultsWithOnlyTexts(t *testing.T) {
 	const failedKeys = "all rows are copied, but foreign keys are missing or do not hold in 1 table (a): it refers to b"
 	for cause, want := range map[string]Facts{
 		failedKeys: {Step: StepForeignKeys},
