@@ -225,18 +225,7 @@ func TestDependenciesAreArguedFor(t *testing.T) {
 
 // The manual describes today's product. Only the page on upgrading and the pages for developers speak of old releases.
 func TestManualNamesNoOldRelease(t *testing.T) {
-	upgrading, err := os.ReadFile(root + "/docs/upgrading.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var old []string
-	for _, row := range regexp.MustCompile(`(?m)^\| (\d+\.\d+\.\d+) \| [0-9a-f]{8} \|`).FindAllStringSubmatch(string(upgrading), -1) {
-		old = append(old, regexp.QuoteMeta(row[1]))
-	}
-	if len(old) == 0 {
-		t.Fatal("docs/upgrading.md has no table of releases")
-	}
-	release := regexp.MustCompile(`(?i)\b(weft|release|before|since|in|of|by) (` + strings.Join(old, "|") + `)\b`)
+	release := regexp.MustCompile(`(?i)\b(weft|release|before|since|in|of|by) (` + oldReleases(t) + `)\b`)
 	for _, page := range userPages(t) {
 		text, err := os.ReadFile(page)
 		if err != nil {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
-	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -13,19 +12,21 @@ import (
 )
 
 // No code decides by the words of weft's own messages, or edits them: errors and results have fields for that.
-// Only a file named released*.go may, because the data of earlier releases has only texts. A search for the words of a
+// Only internal/upgrade may, because the data of earlier releases has only texts. A search for the words of a
 // server or a library is allowed. If weft uses the same words, a comment on that line says "words of" whom they are.
 func TestNoCodeReadsOwnMessages(t *testing.T) {
 	// These files shorten or hide texts for display, whoever has written them. They decide nothing.
-	forDisplay := []string{"client/web/editorcheck.go", "client/web/mappingcolumns.go", "internal/run/job/warning.go", "internal/ui/phrase/withoutvalues.go"}
+	exceptions := []string{"client/web/editorcheck.go", "client/web/mappingcolumns.go", "internal/run/job/warning.go", "internal/ui/phrase/withoutvalues.go"}
+	// A hint of a plugin, or one that has passed through a cluster, may have only its text.
+	exceptions = append(exceptions, "internal/support/remedy/plaintext.go")
 	used := map[string]bool{}
 	for _, place := range readersOfMessages(parsed(t)) {
 		file, _, _ := strings.Cut(place, ":")
-		if used[file] = true; !slices.Contains(forDisplay, file) {
+		if used[file] = true; !slices.Contains(exceptions, file) {
 			t.Errorf("%s searches or edits a message of weft: give the error, the finding or the result a field", place)
 		}
 	}
-	for _, file := range forDisplay {
+	for _, file := range exceptions {
 		if !used[file] {
 			t.Errorf("%s needs no exception any more", file)
 		}
@@ -80,10 +81,14 @@ type search struct {
 	needles  []ast.Expr
 }
 
+// isOfTests reports whether a file is no part of the program.
+func isOfTests(f *File) bool {
+	return f.Test() || strings.HasPrefix(f.Dir, "test/") || strings.HasSuffix(f.Dir, "test") || strings.HasPrefix(f.Dir, "scripts")
+}
+
 func readersOfMessages(files []*File) (places []string) {
 	files = slices.DeleteFunc(slices.Clone(files), func(f *File) bool {
-		isOfTests := f.Test() || strings.HasPrefix(f.Dir, "test/") || strings.HasSuffix(f.Dir, "test") || strings.HasPrefix(f.Dir, "scripts")
-		return isOfTests || f.Generated() || strings.HasPrefix(path.Base(f.Path), "released")
+		return isOfTests(f) || f.Generated() || f.Dir == upgradePackage
 	})
 	s := &messageSearch{values: map[string][]ast.Expr{}}
 	var written strings.Builder

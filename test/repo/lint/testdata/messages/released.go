@@ -1,5 +1,0 @@
-package sample
-
-import "strings"
-
-func readReleased(r *Result) bool { return strings.Contains(r.Cause, failedKeys) }

@@ -1,0 +1,3 @@
+package upgrade
+
+// The record of weft 0.4.0 has no key.

@@ -1,0 +1,3 @@
+package sample
+
+// The data is that of weft 0.4.0.
