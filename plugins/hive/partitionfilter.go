@@ -6,9 +6,11 @@ import (
 	"math/big"
 	"regexp"
 	"strings"
+	"unicode"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -112,6 +114,20 @@ func (p *filterParser) expected(what string) {
 
 func (p *filterParser) skip(n int) { p.rest = strings.TrimSpace(p.rest[n:]) }
 
+// next returns the first token of the rest. Its text is empty at the end. A filter has no comments, so none is skipped.
+func (p *filterParser) next() sqltext.Token {
+	for t := range hiveQL.Scan(p.rest) {
+		if end := strings.IndexFunc(t.Text, unicode.IsSpace); t.Kind == sqltext.Word && end >= 0 { // a wide space
+			t.Text = t.Text[:end]
+		}
+		return t
+	}
+	return sqltext.Token{}
+}
+
+// pass moves past the result of next.
+func (p *filterParser) pass(t sqltext.Token) { p.skip(t.Offset + len(t.Text)) }
+
 // take reads a keyword or a sign if it comes next.
 func (p *filterParser) take(token string) bool {
 	found := p.drop(token)
@@ -123,12 +139,11 @@ func (p *filterParser) take(token string) bool {
 
 // drop is take for a token that Hive does not get as it stands.
 func (p *filterParser) drop(token string) bool {
-	n := len(token)
-	if len(p.rest) < n || !strings.EqualFold(p.rest[:n], token) ||
-		isNameChar(rune(token[0])) && len(p.rest) > n && isNameChar(rune(p.rest[n])) {
+	t := p.next()
+	if !strings.EqualFold(t.Text, token) {
 		return false
 	}
-	p.skip(n)
+	p.pass(t)
 	return true
 }
 
@@ -185,7 +200,10 @@ func (p *filterParser) term() filter {
 		p.need("NULL")
 		return filter(func(values []string) truth { return truthOf(values[at] == metastore.DefaultPartition) }).negated(isNegated)
 	}
-	for _, operator := range []string{"<=", ">=", "<>", "!=", "==", "=", "<", ">"} {
+	if strings.HasPrefix(p.rest, "==") { // Hive's other spelling of =
+		p.skip(1)
+	}
+	for _, operator := range []string{"<=", ">=", "<>", "!=", "=", "<", ">"} {
 		if p.take(operator) {
 			return p.comparison(at, key, strings.Replace(operator, "!=", "<>", 1))
 		}
@@ -195,13 +213,12 @@ func (p *filterParser) term() filter {
 }
 
 func (p *filterParser) key() (int, plugins.Column) {
-	isQuoted := p.drop("`")
-	name := strings.TrimSuffix(p.rest, strings.TrimLeftFunc(p.rest, isNameChar))
-	if name == "" {
+	t := p.next()
+	name, _ := sqltext.Quotes('`').Unquote(t.Text)
+	if isPlainName(name) {
+		p.pass(t)
+	} else {
 		p.expected("a partition column")
-	}
-	if p.skip(len(name)); isQuoted && !p.drop("`") {
-		p.expected("`")
 	}
 	at, key, err := p.find(strings.ToLower(name))
 	p.fail(err)
@@ -322,21 +339,28 @@ func (p *filterParser) value() (value string, isNumber bool) {
 	if !p.drop("DATE") {
 		p.drop("TIMESTAMP")
 	}
-	if p.rest == "" || p.rest[0] != '\'' && p.rest[0] != '"' {
+	return p.text(), false
+}
+
+// filterEscapes resolves the escapes of a text. Any other backslash stays, as that of LIKE's \% must.
+var filterEscapes = strings.NewReplacer(`\\`, `\`, `\'`, `'`, `\"`, `"`)
+
+// text reads a text in single or double quotes.
+func (p *filterParser) text() string {
+	t := p.next()
+	switch {
+	case !strings.HasPrefix(t.Text, "'") && !strings.HasPrefix(t.Text, `"`):
 		p.expected("a number or a text in quotes")
-		return "", false
+		return ""
+	case t.Kind == sqltext.Unterminated:
+		p.expected("a closing quote")
+		return ""
 	}
-	var b strings.Builder
-	for i := 1; i < len(p.rest); i++ {
-		if p.rest[i] == p.rest[0] {
-			p.skip(i + 1)
-			return b.String(), false
-		}
-		if p.rest[i] == '\\' && i+1 < len(p.rest) && strings.IndexByte(`\'"`, p.rest[i+1]) >= 0 {
-			i++
-		}
-		b.WriteByte(p.rest[i])
+	quote, inner := t.Text[:1], t.Text[1:len(t.Text)-1]
+	if strings.Contains(strings.NewReplacer(`\\`, "", `\`+quote, "").Replace(inner), quote) { // Hive reads 'a''b' as ab, other servers as a'b
+		p.expected("a backslash before a quote in a text")
+		return ""
 	}
-	p.expected("a closing quote")
-	return "", false
+	p.pass(t)
+	return filterEscapes.Replace(inner)
 }

@@ -14,8 +14,8 @@ func Mask(sql string, quotes Quotes) string {
 		return Digest(sql)
 	}
 	for i, t := range tokens {
-		if text := strings.ToLower(strings.TrimSpace(t.text)); t.kind == stringKind && !isNumber(text) && !datetimeText().MatchString(t.text) && !slices.Contains(typedWords, text) {
-			tokens[i].text = Digest(text)
+		if text := strings.ToLower(strings.TrimSpace(t.value())); t.isString() && !isNumber(text) && !datetimeText().MatchString(t.value()) && !slices.Contains(typedWords, text) {
+			tokens[i].Text = QuoteText(Digest(text))
 		}
 	}
 	return format(tokens)

@@ -2,51 +2,27 @@ package sqltext
 
 import (
 	"iter"
-	"slices"
 	"strings"
 	"unicode"
 )
 
-// token is a Token in a normal form, in which two spellings of one condition are equal.
-type token struct {
-	kind tokenKind
-	// text of a name is as the server compares it, that of a literal is its value.
-	text   string
-	offset int // where it begins in the SQL
-}
-
-type tokenKind byte
-
-const (
-	wordKind       tokenKind = iota // a keyword, or a name without quotes, in lower case
-	quotedNameKind                  // a name that needs its quotes
-	stringKind                      // a text
-	numberKind                      // digits with a point or an exponent
-	operatorKind                    // anything else
-)
-
-// is reports whether a token is one of the keywords or operators.
-func (t token) is(list ...string) bool {
-	return (t.kind == wordKind || t.kind == operatorKind) && slices.Contains(list, t.text)
-}
-
-// normalize splits SQL into tokens. ok is false for text that the dialects read differently: comments,
-// backslashes and dollar quotes.
-func normalize(sql string, quotes Quotes) (list []token, ok bool) {
+// normalize returns the tokens of SQL in a normal form, in which two spellings of one condition are equal. A word is in lower
+// case, a string has single quotes, and a name has double quotes if it needs any. ok is false for text that the dialects read
+// differently: comments, backslashes and dollar quotes.
+func normalize(sql string, quotes Quotes) (list []Token, ok bool) {
 	if strings.ContainsAny(sql, "\\#$") || strings.Contains(sql, "--") || strings.Contains(sql, "/*") {
 		return nil, false
 	}
-	for scanned := range (Syntax{Quotes: "'\"`" + string(rune(quotes))}).Scan(sql) {
-		t := token{kind: operatorKind, text: scanned.Text, offset: scanned.Offset}
+	for t := range (Syntax{Quotes: "'\"`" + string(rune(quotes))}).Scan(sql) {
 		switch {
-		case scanned.Kind == Unterminated:
+		case t.Kind == Unterminated:
 			return nil, false
-		case scanned.Kind == Quoted:
-			t.kind, t.text = normalizeQuoted(scanned.Text, quotes)
-		case scanned.Kind == Word && strings.Trim(t.text, "0123456789.") == "":
-			t.kind = numberKind
-		case scanned.Kind == Word:
-			t.kind, t.text = wordKind, strings.ToLower(t.text)
+		case t.Kind == Quoted:
+			t.Kind, t.Text = normalizeQuoted(t.Text, quotes)
+		case t.Kind == Word && strings.Trim(t.Text, "0123456789.") == "":
+			t.Kind = number
+		case t.Kind == Word:
+			t.Text = strings.ToLower(t.Text)
 		}
 		list = append(list, t)
 	}
@@ -55,36 +31,26 @@ func normalize(sql string, quotes Quotes) (list []token, ok bool) {
 
 // normalizeQuoted returns a name if the text has the database's identifier quotes, else a string. MySQL
 // allows strings in double quotes. MySQL and SQL Server compare the names of columns without their case.
-func normalizeQuoted(quoted string, quotes Quotes) (tokenKind, string) {
+func normalizeQuoted(quoted string, quotes Quotes) (Kind, string) {
 	text := unquoted(quoted)
 	switch lower := strings.ToLower(text); {
 	case !quotes.Opens(quoted[0]):
-		return stringKind, text
+		return Quoted, QuoteText(text)
 	case quotes != '"' || text == lower && strings.IndexFunc(text, notInName) < 0:
-		return wordKind, lower
+		return Word, lower
 	}
-	return quotedNameKind, text
+	return Quoted, quoted
 }
 
 func notInName(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 
-// format formats tokens with normalized spaces and case.
-func format(list []token) string {
-	var b strings.Builder
+// format joins the tokens with single spaces.
+func format(list []Token) string {
+	texts := make([]string, len(list))
 	for i, t := range list {
-		if i > 0 {
-			b.WriteByte(' ')
-		}
-		switch t.kind {
-		case stringKind:
-			b.WriteString(QuoteText(t.text))
-		case quotedNameKind:
-			b.WriteString(`"` + strings.ReplaceAll(t.text, `"`, `""`) + `"`)
-		default:
-			b.WriteString(t.text)
-		}
+		texts[i] = t.Text
 	}
-	return b.String()
+	return strings.Join(texts, " ")
 }
 
 // sameSQL reports whether two texts differ in nothing but spaces and the case of words.
@@ -98,7 +64,7 @@ func sameSQL(a, b string, quotes Quotes) bool {
 }
 
 // trimParentheses removes the outer parentheses.
-func trimParentheses(list []token) []token {
+func trimParentheses(list []Token) []Token {
 	for len(list) > 2 && list[0].is("(") && list[len(list)-1].is(")") {
 		depth := 0
 		for i, t := range list {
@@ -117,8 +83,8 @@ func trimParentheses(list []token) []token {
 }
 
 // splitAt splits a list at a word outside of parentheses.
-func splitAt(list []token, at string) [][]token {
-	var parts [][]token
+func splitAt(list []Token, at string) [][]Token {
+	var parts [][]Token
 	begin := 0
 	for i, t := range topLevel(list) {
 		if t.is(at) {
@@ -129,8 +95,8 @@ func splitAt(list []token, at string) [][]token {
 }
 
 // topLevel yields the tokens outside of parentheses, with their indexes.
-func topLevel(list []token) iter.Seq2[int, token] {
-	return func(yield func(int, token) bool) {
+func topLevel(list []Token) iter.Seq2[int, Token] {
+	return func(yield func(int, Token) bool) {
 		depth := 0
 		for i, t := range list {
 			switch {

@@ -34,7 +34,7 @@ func SelectsPastPeriod(condition string, quotes Quotes, now time.Time) bool {
 		if begins[t.expression] && ended[t.expression] {
 			return true
 		}
-		if day := likeDay().FindStringSubmatch(t.text); day != nil && isPast(constant{token: token{text: day[1]}}, true) {
+		if day := likeDay().FindStringSubmatch(t.text); day != nil && isPast(constant{text: day[1]}, true) {
 			return true
 		}
 	}

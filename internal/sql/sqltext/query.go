@@ -27,7 +27,7 @@ func SplitSelect(query string, quotes Quotes) (_ Select, ok bool) {
 	if where < 0 {
 		return Select{From: format(rest), Head: query}, len(rest) > 0
 	}
-	begin := rest[where].offset
+	begin := rest[where].Offset
 	return Select{From: format(rest[:where]), Head: query[:begin], Condition: query[begin+len("where"):]}, true
 }
 
@@ -59,7 +59,7 @@ func sameRows(a, b string, quotes Quotes) bool {
 }
 
 // fromClauseOn returns a query from its FROM on. A query with WITH stays whole, because its rows depend on that clause.
-func fromClauseOn(query []token) []token {
+func fromClauseOn(query []Token) []Token {
 	for i, t := range topLevel(query) {
 		if t.is("from") && !query[0].is("with") {
 			return query[i:]
@@ -72,7 +72,7 @@ func fromClauseOn(query []token) []token {
 func HasAlias(sql, name string, quotes Quotes) bool {
 	query, _ := normalize(sql, quotes)
 	for i := 1; i+1 < len(query); i++ {
-		if strings.EqualFold(query[i].text, name) && query[i+1].is(",", "from") && !query[i-1].is("select", "distinct", "by", ",", ".", "(") {
+		if strings.EqualFold(query[i].value(), name) && query[i+1].is(",", "from") && !query[i-1].is("select", "distinct", "by", ",", ".", "(") {
 			return true
 		}
 	}
@@ -97,8 +97,8 @@ func SelectedLiterals(sql string, quotes Quotes) (literals []string) {
 		return []string{sql}
 	}
 	for _, t := range splitAt(tokens, "from")[0] {
-		if t.kind == stringKind || t.kind == numberKind {
-			literals = append(literals, t.text)
+		if t.isString() || t.Kind == number {
+			literals = append(literals, t.value())
 		}
 	}
 	return literals

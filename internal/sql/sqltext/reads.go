@@ -83,13 +83,8 @@ func nodesOf(tokens []Token) []node {
 	return open[0]
 }
 
-// is reports whether the node is one of some keywords or symbols.
-func (n node) is(texts ...string) bool {
-	return n.Kind != Quoted && slices.ContainsFunc(texts, func(text string) bool { return strings.EqualFold(n.Text, text) })
-}
-
 func (n node) isName() bool {
-	return n.Kind == Quoted && n.Text[0] != '\'' || n.Kind == Word && (n.Text[0] < '0' || n.Text[0] > '9')
+	return n.Kind == Quoted && !n.isString() || n.Kind == Word && (n.Text[0] < '0' || n.Text[0] > '9')
 }
 
 func (n node) isQuery() bool {

@@ -77,9 +77,11 @@ type term struct {
 	beforeUpperBound string
 }
 
+// constant is a string or a number.
 type constant struct {
-	token
-	wrapper string // the expression that it stands in, such as DATE ?
+	text     string // without quotes
+	isNumber bool
+	wrapper  string // the expression that it stands in, such as DATE ?
 }
 
 type bound struct {
@@ -88,7 +90,7 @@ type bound struct {
 }
 
 // termsOf splits a condition at AND. Anything else is one term.
-func termsOf(list []token) []term {
+func termsOf(list []Token) []term {
 	list = trimParentheses(list)
 	var terms []term
 	begin, depth, between := 0, 0, false
@@ -120,7 +122,7 @@ func termsOf(list []token) []term {
 var volatileWords = lazyregexp.New(`\b(now|cur[a-z]*|current_[a-z]+|sysdate|local[a-z]*|utc_[a-z]+|rand|random|uuid[a-z_]*|clock_[a-z]+|statement_timestamp|transaction_timestamp|unix_timestamp \( \)|not)\b|@`)
 
 // termOf reads "expression = constant" and its like.
-func termOf(list []token) term {
+func termOf(list []Token) term {
 	whole := term{text: format(list)}
 	if volatileWords().MatchString(whole.text) {
 		return whole
@@ -144,7 +146,7 @@ func termOf(list []token) term {
 	if at < 1 {
 		return whole
 	}
-	left, right, by := list[:at], list[at+1:], list[at].text
+	left, right, by := list[:at], list[at+1:], list[at].Text
 	switch {
 	case by == "<" || by == "<=":
 		whole.beforeUpperBound = format(left)
@@ -167,7 +169,7 @@ func termOf(list []token) term {
 }
 
 // compare fills in the constants after an operator.
-func (t *term) compare(by string, right []token) bool {
+func (t *term) compare(by string, right []Token) bool {
 	switch by {
 	case "in":
 		for _, part := range splitAt(trimParentheses(right), ",") {
@@ -205,19 +207,19 @@ var monotonicWords = []string{"(", ")", ",", "::", "date", "timestamp", "datetim
 	"date_sub", "date_add", "interval", "day", "days", "hour", "minute", "second", "week"}
 
 // constantOf reads a literal, alone or in an expression that grows with it.
-func constantOf(list []token) (constant, bool) {
+func constantOf(list []Token) (constant, bool) {
 	list = trimParentheses(list)
-	if len(list) == 2 && list[0].is("-") && list[1].kind == numberKind {
-		return constant{token: token{kind: numberKind, text: "-" + list[1].text}}, true
+	if len(list) == 2 && list[0].is("-") && list[1].Kind == number {
+		return constant{text: "-" + list[1].Text, isNumber: true}, true
 	}
 	var c constant
 	found := false
 	around := slices.Clone(list)
 	for i, t := range list {
 		switch {
-		case t.kind == stringKind || t.kind == numberKind:
+		case t.isString() || t.Kind == number:
 			if !found {
-				found, c.token, around[i] = true, token{kind: t.kind, text: t.text}, token{kind: operatorKind, text: "?"}
+				found, c, around[i] = true, constant{text: t.value(), isNumber: t.Kind == number}, Token{Kind: Symbol, Text: "?"}
 			}
 		case t.is(monotonicWords...), found && t.is("-", "+"):
 		default:
@@ -301,14 +303,14 @@ var datetimeText = lazyregexp.New(`^(19|20|21)\d\d([-/]?)(0[1-9]|1[0-2])([-/]?)(
 // compareOperands compares two constants whatever type the column has; ok is false where that
 // depends on the type.
 func compareOperands(a, b constant) (n int, ok bool) {
-	if a.kind != b.kind || a.wrapper != b.wrapper {
+	if a.isNumber != b.isNumber || a.wrapper != b.wrapper {
 		return 0, false
 	}
 	if a.text == b.text {
 		return 0, true
 	}
 	n = strings.Compare(a.text, b.text)
-	if a.kind == numberKind {
+	if a.isNumber {
 		x, ok1 := new(big.Rat).SetString(a.text)
 		y, ok2 := new(big.Rat).SetString(b.text)
 		if !ok1 || !ok2 {
@@ -326,7 +328,7 @@ func compareOperands(a, b constant) (n int, ok bool) {
 	if a.wrapper != "" { // which may cut the time off
 		return n, isMoment && otherDay
 	}
-	return n, a.kind == numberKind || otherDay && day == len("2006-01-02") || isMoment || isNumber(a.text) && isNumber(b.text) && len(a.text) == len(b.text)
+	return n, a.isNumber || otherDay && day == len("2006-01-02") || isMoment || isNumber(a.text) && isNumber(b.text) && len(a.text) == len(b.text)
 }
 
 // patternOf replaces digits with 0 and letters with a.
@@ -352,7 +354,7 @@ func areDistinct(a, b constant) bool {
 	if n, ok := compareOperands(a, b); ok {
 		return n != 0
 	}
-	if a.kind != stringKind || b.kind != stringKind || a.wrapper != "" || b.wrapper != "" {
+	if a.isNumber || b.isNumber || a.wrapper != "" || b.wrapper != "" {
 		return false
 	}
 	x, y := strings.ToLower(strings.TrimSpace(a.text)), strings.ToLower(strings.TrimSpace(b.text))

@@ -47,7 +47,7 @@ func extentByWords(text string) plugins.Extent {
 }
 
 // removalOf reads one statement of a text. all has the tokens of the whole text.
-func removalOf(text string, statement, all []token, table Table) plugins.Removal {
+func removalOf(text string, statement, all []Token, table Table) plugins.Removal {
 	r := plugins.Removal{Statements: format(statement)}
 	if statement[0].is("create", "insert", "update", "set", "lock", "analyze", "grant", "comment", "pragma") {
 		return r
@@ -56,15 +56,15 @@ func removalOf(text string, statement, all []token, table Table) plugins.Removal
 	for len(rest) > 0 && rest[0].is("from", "table", "only", "if", "exists", "low_priority", "quick", "ignore") {
 		rest = rest[1:]
 	}
-	namesTarget := func(list []token) bool {
+	namesTarget := func(list []Token) bool {
 		name, _ := tableAt(list)
 		return strings.EqualFold(name.Name, table.Name) && (name.Schema == "" || table.Schema == "" || strings.EqualFold(name.Schema, table.Schema))
 	}
 	isTarget := namesTarget(rest) || statement[0].is("truncate", "drop") && slices.ContainsFunc(splitAt(rest, ","), namesTarget)
 	_, rest = tableAt(rest)
 	switch {
-	case !slices.ContainsFunc(statement, func(t token) bool {
-		return strings.Contains(strings.ToLower(t.text), strings.ToLower(table.Name)) && t.kind != stringKind
+	case !slices.ContainsFunc(statement, func(t Token) bool {
+		return strings.Contains(strings.ToLower(t.value()), strings.ToLower(table.Name)) && !t.isString()
 	}) &&
 		statement[0].is("delete", "truncate", "drop", "alter", "rename"):
 		// It names neither the table nor a partition that is called after it.
@@ -76,19 +76,19 @@ func removalOf(text string, statement, all []token, table Table) plugins.Removal
 		if spelled := format(trimParentheses(rest[1:])); spelled == "1 = 1" || spelled == "true" || spelled == "1" {
 			r = plugins.Removal{Extent: plugins.RemovesAll, Statements: r.Statements}
 		}
-	case statement[0].is("alter") && !slices.ContainsFunc(rest, isPartitionWord) && !slices.ContainsFunc(rest, func(t token) bool { return t.is("rename", "switch") }):
+	case statement[0].is("alter") && !slices.ContainsFunc(rest, isPartitionWord) && !slices.ContainsFunc(rest, func(t Token) bool { return t.is("rename", "switch") }):
 	default:
 		r.Extent = extentByWords(r.Statements)
 	}
 	return r
 }
 
-func isPartitionWord(t token) bool { return t.is("partition", "partitions", "subpartition") }
+func isPartitionWord(t Token) bool { return t.is("partition", "partitions", "subpartition") }
 
 // tableAt reads the name of a table at the start of a list.
-func tableAt(list []token) (name Table, rest []token) {
+func tableAt(list []Token) (name Table, rest []Token) {
 	for len(list) > 0 {
-		name, list = Table{Schema: name.Name, Name: list[0].text}, list[1:]
+		name, list = Table{Schema: name.Name, Name: list[0].value()}, list[1:]
 		if len(list) == 0 || !list[0].is(".") {
 			break
 		}
@@ -98,17 +98,17 @@ func tableAt(list []token) (name Table, rest []token) {
 }
 
 // sourceText returns the part of a text that has the given tokens.
-func sourceText(text string, part, all []token) string {
-	last := part[len(part)-1].offset
-	if next := slices.IndexFunc(all, func(t token) bool { return t.offset > last }); next >= 0 {
-		text = text[:all[next].offset]
+func sourceText(text string, part, all []Token) string {
+	last := part[len(part)-1].Offset
+	if next := slices.IndexFunc(all, func(t Token) bool { return t.Offset > last }); next >= 0 {
+		text = text[:all[next].Offset]
 	}
-	return strings.TrimSpace(text[part[0].offset:])
+	return strings.TrimSpace(text[part[0].Offset:])
 }
 
 // hasOnlyUpperBounds reports whether a condition is a list of "column < expression", with AND between them.
-func hasOnlyUpperBounds(condition []token) bool {
-	return !slices.ContainsFunc(splitAt(trimParentheses(condition), "and"), func(part []token) bool {
+func hasOnlyUpperBounds(condition []Token) bool {
+	return !slices.ContainsFunc(splitAt(trimParentheses(condition), "and"), func(part []Token) bool {
 		part = trimParentheses(part)
 		sides := splitAt(part, "<")
 		if len(sides) == 1 {

@@ -2,6 +2,7 @@ package sqltext
 
 import (
 	"iter"
+	"slices"
 	"strings"
 )
 
@@ -18,7 +19,7 @@ type Syntax struct {
 	Letters string
 }
 
-// Token is a part of an SQL text, as it is written.
+// Token is a part of an SQL text. Scan returns it as it is written.
 type Token struct {
 	Kind   Kind
 	Text   string
@@ -37,7 +38,24 @@ const (
 	Comment                  // with its delimiters
 	Symbol                   // an operator or a punctuation mark
 	Unterminated             // a quote or comment without an end; it takes the rest of the text
+	number                   // digits that are no name; only normalize tells them from a Word
 )
+
+// is reports whether the token is one of some keywords or symbols. Words are compared without regard to case.
+func (t Token) is(texts ...string) bool {
+	return slices.ContainsFunc(texts, func(text string) bool { return strings.EqualFold(t.Text, text) })
+}
+
+// isString reports whether the token is a text in single quotes.
+func (t Token) isString() bool { return t.Kind == Quoted && t.Text[0] == '\'' }
+
+// value returns the text of the token without its quotes. A backslash counts as an ordinary character.
+func (t Token) value() string {
+	if t.Kind == Quoted {
+		return unquoted(t.Text)
+	}
+	return t.Text
+}
 
 // longOperators are those of more than one character, the longest first.
 var longOperators = []string{"<=>", "->>", ">=", "<=", "<>", "!=", "::", "||", "&&", "->"}

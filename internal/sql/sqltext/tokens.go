@@ -19,10 +19,6 @@ func (s Syntax) Tokens(sql string) (tokens Tokens) {
 	return tokens
 }
 
-func (t Token) isOneOf(words ...string) bool {
-	return slices.ContainsFunc(words, func(word string) bool { return strings.EqualFold(t.Text, word) })
-}
-
 // Text returns the part of the statement from the first token to the last, as it is written.
 func (s Tokens) Text() string {
 	if len(s) == 0 {
@@ -42,18 +38,18 @@ func (s Tokens) IsUnterminated() bool {
 
 // Index returns the place of the first token that is one of the words, or -1.
 func (s Tokens) Index(words ...string) int {
-	return slices.IndexFunc(s, func(t Token) bool { return t.isOneOf(words...) })
+	return slices.IndexFunc(s, func(t Token) bool { return t.is(words...) })
 }
 
 // Has reports whether any token is one of the words.
 func (s Tokens) Has(words ...string) bool { return s.Index(words...) >= 0 }
 
 // Begins reports whether the first token is one of the words.
-func (s Tokens) Begins(words ...string) bool { return len(s) > 0 && s[0].isOneOf(words...) }
+func (s Tokens) Begins(words ...string) bool { return len(s) > 0 && s[0].is(words...) }
 
 // HasPrefix reports whether the list begins with all the words, in their order.
 func (s Tokens) HasPrefix(words ...string) bool {
-	return len(s) >= len(words) && slices.EqualFunc(s[:len(words)], words, func(t Token, word string) bool { return t.isOneOf(word) })
+	return len(s) >= len(words) && slices.EqualFunc(s[:len(words)], words, func(t Token, word string) bool { return t.is(word) })
 }
 
 // From returns the list without its first n tokens. It may have fewer.
@@ -69,7 +65,7 @@ func (s Tokens) Cut(words ...string) (before, from Tokens) {
 		if t.Text == ")" {
 			depth--
 		}
-		if depth <= 0 && t.isOneOf(words...) {
+		if depth <= 0 && t.is(words...) {
 			return s[:i], s[i:]
 		}
 		if t.Text == "(" {
@@ -206,10 +202,7 @@ func (s *Tokens) ReadName() string {
 	}
 	t := (*s)[0]
 	s.SkipToken()
-	if t.Kind == Quoted {
-		return unquoted(t.Text)
-	}
-	return t.Text
+	return t.value()
 }
 
 // ReadTable takes the name of a table, and an IF EXISTS or IF NOT EXISTS before it.

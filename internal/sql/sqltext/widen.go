@@ -76,7 +76,10 @@ func (t term) bounds() (list []term) {
 
 // format returns the SQL of a bound, from after the < or > on.
 func (b bound) format() string {
-	text := format([]token{b.token})
+	text := b.text
+	if !b.isNumber {
+		text = QuoteText(text)
+	}
 	if b.wrapper != "" {
 		text = strings.Replace(b.wrapper, "?", text, 1)
 	}
