@@ -62,8 +62,10 @@ const NoNull = "\xff\xff\xff"
 type Typing struct {
 	columns []Converter
 	planned []plugins.Column
-	refused plugins.Refusals
-	spare   plugins.Vector
+	// refused has the refused rows of the batch, each with the cause of its first column. refusedIn has those of each column.
+	refused   plugins.Refusals
+	refusedIn []plugins.Refusals
+	spare     plugins.Vector
 	// texts shows the batch as it was read. A converter leaves that memory alone until its next call.
 	texts []plugins.Vector
 	// lines holds the lines of the batch, spans where each of them is; last is the
@@ -80,7 +82,7 @@ func NewTyping(texts, columns []plugins.Column, zone *time.Location) (*Typing, e
 	if err != nil {
 		return nil, err
 	}
-	t := &Typing{planned: columns}
+	t := &Typing{planned: columns, refusedIn: make([]plugins.Refusals, len(c.Columns()))}
 	for _, column := range c.Columns() {
 		t.columns = append(t.columns, column)
 	}
@@ -146,19 +148,23 @@ func rawLine(line []byte) string {
 // the batch for b.Refused.
 func (t *Typing) Finish(b *plugins.Batch) {
 	defer func() { t.last = nil }() // it points into the decoder's buffer
-	t.refused.ResetFor(b)
+	t.refused.Reset(b.Rows)
 	t.texts = append(t.texts[:0], b.Columns[:len(t.columns)]...)
 	for i, c := range t.columns {
-		c.Convert(&b.Columns[i], &t.refused)
+		refused := &t.refusedIn[i]
+		refused.ResetFor(b)
+		c.Convert(&b.Columns[i], refused)
+		for _, e := range refused.Rows() {
+			t.refused.Add(e)
+		}
 	}
 	if t.refused.Len() == 0 {
 		return
 	}
 	b.Adjusted.Leave(t.refused.Rows())
 	earlier := len(b.Refused)
-	values := t.valuesOf(t.refused.Rows())
-	for i, e := range t.refused.Rows() {
-		e.Raw, e.Values = rawLine(t.line(e.Index)), values[i]
+	for _, e := range t.refused.Rows() {
+		e.Raw, e.Values = rawLine(t.line(e.Index)), t.valuesOf(b, e.Index)
 		e.Index = (&plugins.Batch{Refused: b.Refused[:earlier]}).RowNumber(e.Index)
 		b.Refused = append(b.Refused, e)
 	}
@@ -175,34 +181,14 @@ func (t *Typing) Finish(b *plugins.Batch) {
 	b.Rows -= t.refused.Len()
 }
 
-// valuesOf returns each refused row as a JSON object with all columns. It has the converted values, and the text of each
-// field that has none. A row is refused only for its first such field, so each column is converted once more.
-func (t *Typing) valuesOf(rows []plugins.RowError) []string {
-	type column struct {
-		texts, values plugins.Vector
-		refused       plugins.Refusals
-	}
-	columns := make([]column, len(t.columns))
-	for i := range columns {
-		c, read := &columns[i], &t.texts[i]
-		for _, v := range []*plugins.Vector{&c.texts, &c.values} {
-			v.Reset(read.Kind)
-			v.Text = read.Text
-			for _, e := range rows {
-				v.Append(read, e.Index)
-			}
+// valuesOf returns a refused row of the converted batch as a JSON object with all columns. It has the converted values, and
+// the text of each field that has none. It copies no whole field, because that may be huge.
+func (t *Typing) valuesOf(b *plugins.Batch, row int) string {
+	shown := slices.Clone(b.Columns[:len(t.columns)])
+	for i := range shown {
+		if t.refusedIn[i].Has(row) {
+			shown[i] = t.texts[i]
 		}
-		c.refused.Reset(len(rows))
-		t.columns[i].Convert(&c.values, &c.refused)
 	}
-	objects, shown := make([]string, len(rows)), make([]plugins.Vector, len(columns))
-	for row := range rows {
-		for i := range columns {
-			if shown[i] = columns[i].values; columns[i].refused.Has(row) {
-				shown[i] = columns[i].texts
-			}
-		}
-		objects[row] = plugins.RawOf(t.planned, shown, row)
-	}
-	return objects
+	return plugins.RawOf(t.planned, shown, row)
 }
