@@ -20,11 +20,11 @@ func (x *index) definition(path string) gjson.Result {
 
 // multiFieldParent returns name for a multi-field such as name.keyword, and "" for other paths.
 func (x *index) multiFieldParent(path string) string {
-	dot := strings.LastIndexByte(path, '.')
-	if dot < 0 || !x.definition(path[:dot]).Get("fields."+gjson.Escape(path[dot+1:])).Exists() {
+	parent, name, ok := strings.CutLast(path, ".")
+	if !ok || !x.definition(parent).Get("fields."+gjson.Escape(name)).Exists() {
 		return ""
 	}
-	return path[:dot]
+	return parent
 }
 
 // derivation says how the server derives the values of a field; "" if it does not.

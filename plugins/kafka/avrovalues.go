@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"uuid"
 
 	"github.com/twmb/avro"
 
@@ -48,7 +49,7 @@ func appendAvroText(dst []byte, node *avro.SchemaNode, value any) (_ []byte, isJ
 	case []byte:
 		return base64.StdEncoding.AppendEncode(dst, v), false
 	case [16]byte:
-		return fmt.Appendf(dst, "%x-%x-%x-%x-%x", v[:4], v[4:6], v[6:8], v[8:10], v[10:]), false
+		return append(dst, uuid.UUID(v).String()...), false
 	case *big.Rat:
 		digits, _ := v.FloatPrec()
 		return append(dst, v.FloatString(max(digits, branchOf(node, "decimal").Scale))...), true

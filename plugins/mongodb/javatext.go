@@ -5,13 +5,13 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"math"
 	"math/big"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+	"uuid"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 
@@ -148,5 +148,5 @@ func binaryText(subtype byte, data []byte) string {
 		slices.Reverse(data[:8])
 		slices.Reverse(data[8:])
 	}
-	return fmt.Sprintf("%x-%x-%x-%x-%x", data[:4], data[4:6], data[6:8], data[8:10], data[10:])
+	return uuid.UUID(data).String()
 }

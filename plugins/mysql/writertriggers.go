@@ -160,14 +160,14 @@ func refuseDeniedTrigger(t sqldb.Trigger, err error) error {
 
 // definerClause takes user@host as the catalog has it. A role of MariaDB has no host.
 func definerClause(definer string) string {
-	at := strings.LastIndex(definer, "@")
+	user, host, ok := strings.CutLast(definer, "@")
 	switch {
-	case at < 0:
+	case !ok:
 		return ""
-	case at == len(definer)-1:
-		return " DEFINER=" + quote(definer[:at])
+	case host == "":
+		return " DEFINER=" + quote(user)
 	}
-	return " DEFINER=" + quote(definer[:at]) + "@" + quote(definer[at+1:])
+	return " DEFINER=" + quote(user) + "@" + quote(host)
 }
 
 func sessionOfTrigger(mode, charset, collation string) string {

@@ -2,8 +2,8 @@ package postgresql
 
 import (
 	"encoding/binary"
-	"encoding/hex"
 	"math"
+	"uuid"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/pick"
@@ -136,11 +136,7 @@ func decodeUUID(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if len(p) != 16 {
 		return malformed
 	}
-	d := hex.AppendEncode(v.Data, p[:4])
-	d = hex.AppendEncode(append(d, '-'), p[4:6])
-	d = hex.AppendEncode(append(d, '-'), p[6:8])
-	d = hex.AppendEncode(append(d, '-'), p[8:10])
-	v.Data = hex.AppendEncode(append(d, '-'), p[10:])
+	v.Data, _ = uuid.UUID(p).AppendText(v.Data) // it never fails
 	v.EndValue()
 	return decoded
 }

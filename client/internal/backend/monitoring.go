@@ -4,6 +4,7 @@ import (
 	"context"
 	"path"
 	"time"
+	"uuid"
 
 	"github.com/weft-hadoop/weft/client/internal/backend/monitor"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
@@ -18,7 +19,7 @@ func (s *Session) NewMonitoring(ctx context.Context, spec *job.Spec) *job.Monito
 	}
 	now := time.Now().UTC()
 	m := &job.Monitoring{Metrics: s.Site.Metrics, Lineage: s.Site.Lineage, Notices: receivers, Route: spec.NoticeRoute(),
-		Key: spec.NoticeKey(), UUID: monitor.NewUUID(now), Launched: now}
+		Key: spec.NoticeKey(), UUID: uuid.NewV7().String(), Launched: now}
 	secrets, found := m.Resolve(s.secretEnvironment(ctx))
 	s.hide(secrets)
 	s.Warn(WarningsOf(found)...)

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"uuid"
 
 	"github.com/twmb/avro"
 
@@ -212,7 +213,7 @@ func (r *columnReader) appendLeaf(dst *plugins.Vector, t *hivetype.Type, value a
 		dst.AppendString(v.FloatString(t.Value.Scale))
 		fileformat.ToTextForm(dst) // writers do not check the precision
 	case [16]byte:
-		dst.AppendString(fmt.Sprintf("%x-%x-%x-%x-%x", v[:4], v[4:6], v[6:8], v[8:10], v[10:]))
+		dst.AppendString(uuid.UUID(v).String())
 	case avro.Duration:
 		dst.AppendString(v.String())
 	case time.Duration:

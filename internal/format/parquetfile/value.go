@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"time"
+	"uuid"
 
 	"github.com/parquet-go/parquet-go/deprecated"
 	"github.com/parquet-go/parquet-go/format"
@@ -211,7 +212,7 @@ func appendDouble(v *plugins.Vector, b []byte) {
 }
 
 func appendUUID(v *plugins.Vector, b []byte) {
-	v.AppendString(fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:]))
+	v.AppendString(uuid.UUID(b).String())
 }
 
 // appendInterval appends months, days and milliseconds as an ISO 8601 duration.

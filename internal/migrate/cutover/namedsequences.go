@@ -73,11 +73,10 @@ func (c *cutover) readSequenceColumns(ctx context.Context) error {
 
 // findIDColumns returns the columns that TABLE.COLUMN means. described has the target of each table, or nil.
 func (m *mirror) findIDColumns(described []*sqldb.Table, text string) (found []idColumn, _ error) {
-	at := strings.LastIndex(text, ".")
-	if at < 0 {
+	table, name, ok := strings.CutLast(text, ".")
+	if !ok {
 		return nil, sequenceError("%q names no table", text)
 	}
-	table, name := text[:at], text[at+1:]
 	for i, t := range m.tables {
 		if described[i] == nil || table != anyName && !strings.EqualFold(table, t.name) && !strings.EqualFold(table, t.target.Name) {
 			continue

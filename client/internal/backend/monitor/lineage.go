@@ -3,9 +3,7 @@ package monitor
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
-	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -29,14 +27,6 @@ type object = map[string]any
 func facet(kind, version string, fields object) object {
 	fields["_producer"], fields["_schemaURL"] = producer, "https://openlineage.io/spec/facets/"+version+"/"+kind+".json#/$defs/"+kind
 	return fields
-}
-
-// NewUUID returns a UUID of version 7, which OpenLineage recommends for runs.
-func NewUUID(now time.Time) string {
-	var id [16]byte
-	binary.BigEndian.PutUint64(id[:], uint64(now.UnixMilli())<<16)
-	_, _ = rand.Read(id[6:]) // never fails
-	return fmt.Sprintf("%x-%x-", id[:4], id[4:6]) + uuidTail(id[6:])
 }
 
 // tableUUID derives the id of a table from that of its execution, so that every process finds the same.

@@ -25,6 +25,7 @@ import (
 	"log/slog"
 	"sync"
 	"time"
+	"uuid"
 
 	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/am/tracker"
@@ -278,7 +279,7 @@ func (l *Loop) runAndReport(ctx context.Context, err error) (result *job.Result)
 	o.Run = cmp.Or(l.state.RunID, o.Run)
 	if o.Settings != nil {
 		o.Settings = new(*o.Settings)
-		o.Settings.UUID = monitor.NewUUID(time.Now())
+		o.Settings.UUID = uuid.NewV7().String()
 	}
 	reports := monitor.New(o)
 	if err == nil {
