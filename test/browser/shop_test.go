@@ -219,7 +219,7 @@ func TestUploadedFilesHaveTheirOwnSheetAndEncoding(t *testing.T) {
 	page := u.openUI()
 	page.Go("/editor")
 	const inGBK = "1,\xb1\xb1\xbe\xa9\n2,\xc9\xcf\xba\xa3\n"
-	const sentence = "1,\xce\xd2\xc3\xc7\xb5\xc4\xca\xfd\xbe\xdd\xc3\xbf\xcc\xec\xb6\xbc\xca\xc7\xd0\xc2\xb5\xc4\n" // enough for a guess
+	const sentence = "1,\xce\xd2\xc3\xc7\xb5\xc4\xca\xfd\xbe\xdd\xc3\xbf\xcc\xec\xb6\xbc\xca\xc7\xd0\xc2\xb5\xc4\n"
 	for name, content := range map[string][]byte{"report.xlsx": book, "cities.csv": []byte("id,name\n" + inGBK),
 		"notes.csv": []byte("id,note\n" + strings.Repeat(sentence, 5))} {
 		page.act("#upload", fmt.Sprintf(`const list = new DataTransfer();
@@ -235,11 +235,12 @@ func TestUploadedFilesHaveTheirOwnSheetAndEncoding(t *testing.T) {
 	page.Click("#editor-next")
 	page.Choose(`[data-table="report"] select`, "April")
 	page.Click(`[data-table="cities"] button`)
-	page.WaitText("#preview", "“Sheet or encoding", "in the step Tables")
+	page.WaitText("#preview", "is not in UTF-8", "“Sheet or encoding", "in the step Tables")
 	page.Click("#preview-close")
 	page.Choose(`[data-table="cities"] select`, "GB18030")
+	page.Choose(`[data-table="notes"] select`, "GB18030")
 	page.Click(`[data-table="notes"] button`)
-	page.WaitText("#preview", "Encoding: GB18030", "is not in UTF-8", "我们的数据")
+	page.WaitText("#preview", "Encoding: GB18030", "我们的数据")
 	(&tour{u, page, "en"}).stop("files")
 	page.Click("#preview-close")
 	page.Click("#go-review")

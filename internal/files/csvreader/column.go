@@ -44,6 +44,7 @@ type field struct {
 	index int
 	// charset is what the file is saved in.
 	charset textfile.Charset
+	setup   *plugins.Setup
 	// trim says that spaces around the text mean nothing.
 	trim bool
 	// pattern reads dates and times that are not in the usual form; nil without.
@@ -87,7 +88,7 @@ func (l *layout) bind(f *file) error {
 		hint = l.hintForOtherHeader(names)
 	}
 	if err == nil {
-		l.fields, err = f.fields(c, l.columns, places)
+		l.fields, err = f.fields(c, l.setup, l.columns, places)
 	}
 	if err != nil {
 		return filesource.Fatal(plugins.ReasonSchema, "open "+f.name(), hint, err)
@@ -96,12 +97,12 @@ func (l *layout) bind(f *file) error {
 }
 
 // fields returns the fields of columns that are at these places.
-func (f *file) fields(c *Config, columns []plugins.Column, places []int) (_ []field, err error) {
+func (f *file) fields(c *Config, setup *plugins.Setup, columns []plugins.Column, places []int) (_ []field, err error) {
 	fields := make([]field, len(columns))
 	for i, column := range columns {
 		kind := column.Typed().Kind
 		trim := kind != plugins.KindString && kind != plugins.KindBytes && kind != plugins.KindJSON
-		fields[i] = field{Column: column, index: places[i], trim: trim, charset: f.charset,
+		fields[i] = field{Column: column, index: places[i], trim: trim, charset: f.charset, setup: setup,
 			speller: c.Spelling.For(column, !c.everything() && c.Column[i].Format != "")}
 		refusesPoints := (kind == plugins.KindInt64 || kind == plugins.KindUint64) && fields[i].speller == nil
 		if c.found != nil && textfile.IsNumeric(kind) && !refusesPoints {
@@ -227,7 +228,7 @@ func (f *field) append(v *plugins.Vector, row [][]byte) *plugins.RowError {
 		return f.appendBytes(v, text)
 	}
 	if (!f.trim || f.ReadAs != nil) && !plugins.ValidUTF8(text) {
-		return &plugins.RowError{Column: f.Name, Code: plugins.RowEncoding, Cause: textfile.NotIn(f.charset, text)}
+		return &plugins.RowError{Column: f.Name, Code: plugins.RowEncoding, Cause: textfile.NotIn(f.setup, f.charset, text)}
 	}
 	v.AppendBytes(text)
 	return nil

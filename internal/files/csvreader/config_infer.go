@@ -15,7 +15,7 @@ import (
 
 // Saved has the settings for files as people and spreadsheets save them. The readers csv and ftp share it.
 type Saved struct {
-	Infer         bool              `json:"infer" level.txtfile:"hidden" doc:"Finds file type, encoding, delimiter, title lines, header and types, as far as the job does not give them. jsonl and xlsx always infer."`
+	Infer         bool              `json:"infer" level.txtfile:"hidden" doc:"Finds file type, delimiter, title lines, header and types, as far as the job does not give them. jsonl and xlsx always infer."`
 	InferRows     int               `json:"inferRows" when:"fileType!=orc,parquet,avro" level:"advanced" level.txtfile:"hidden" range:"0" doc:"The number of rows from which types are inferred. 0 reads all files completely, before the run."`
 	FieldTypes    map[string]string `json:"fieldTypes" level:"advanced" level.txtfile:"hidden" doc:"Types that replace inferred ones, by the name of the column: {\"zip\": \"string\"}."`
 	Documents     bool              `json:"documents" level:"advanced" level.txtfile:"hidden" doc:"Reads JSON whose first object has an _id as whole documents, in the columns _id and _document. Other files are read as usual."`

@@ -274,45 +274,47 @@ func TestInferTypes(t *testing.T) {
 		tableCase{"another column has an order", "a;b\n1/2/2024;13/2/2024\n", "", "a date|b date\n2024-02-01|2024-02-13"}))
 }
 
-func TestInferEncoding(t *testing.T) {
-	const refused = `error: *add "encoding"`
+func TestOnlyUnicodeNeedsNoEncoding(t *testing.T) {
 	for _, c := range []struct {
-		encoding   encoding.Encoding
-		text, want string
+		encoding encoding.Encoding
+		// name is empty if the job need not give it.
+		name, text string
 	}{
-		{unicode.UTF8BOM, "Müller", ""},
-		{unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), "张三", ""},
-		{unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), "Müller", ""},
-		{simplifiedchinese.GBK, "张三在北京市海淀区，订单已发货", ""},
-		{simplifiedchinese.GBK, "姓名" + strings.Repeat("客户1", 50), ""},
-		{simplifiedchinese.GBK, "客户1客户2", refused},
-		{charmap.Windows1252, "Größe 5 € – São João l’été", ""},
-		{charmap.Windows1250, "Łódź Wałęsa", refused},
-		{charmap.Windows1250, "Dvořák", refused},
-		{charmap.Windows1250, "Kučera", refused},
-		{charmap.Windows1250, "Němec Novák", refused},
-		{charmap.Windows1252, "Genève Søren città così più Hélène", ""},
-		{charmap.Windows1251, "Москва Иванов", refused},
-		{charmap.CodePage850, "Müller Köln", refused},
-		{charmap.Macintosh, "Müller café", refused},
-		{korean.EUCKR, "서울특별시 홍길동", refused},
-		{japanese.ShiftJIS, "東京都の山田さん", refused},
-		{japanese.EUCJP, "東京都の山田さん", refused},
-		{traditionalchinese.Big5, "台北市的張三已經出貨", refused},
+		{unicode.UTF8, "", "Müller"},
+		{unicode.UTF8BOM, "", "Müller"},
+		{unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), "", "张三"},
+		{unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), "", "Müller"},
+		{simplifiedchinese.GBK, "GBK", "张三在北京市海淀区，订单已发货"},
+		{charmap.Windows1252, "Windows-1252", "Größe 5 € – São João l’été"},
+		{charmap.Windows1250, "Windows-1250", "Kučera"},
+		{charmap.Windows1251, "Windows-1251", "Москва Иванов"},
+		{charmap.CodePage850, "IBM850", "Müller Köln"},
+		{charmap.Macintosh, "Macintosh", "Müller café"},
+		{korean.EUCKR, "EUC-KR", "서울특별시 홍길동"},
+		{japanese.ShiftJIS, "Shift_JIS", "東京都の山田さん"},
+		{japanese.EUCJP, "EUC-JP", "東京都の山田さん"},
+		{traditionalchinese.Big5, "Big5", "台北市的張三已經出貨"},
 	} {
 		text, err := c.encoding.NewEncoder().String("id;name\n1;" + c.text + "\n")
 		if err != nil {
 			t.Fatal(err)
 		}
-		if c.want == "" {
-			c.want = "id bigint|name string\n1|" + c.text
+		want := "id bigint|name string\n1|" + c.text
+		cases := []tableCase{{c.text, text, "", want}}
+		if c.name != "" {
+			cases = []tableCase{{c.text, text, "", "error: *name it with encoding"}, {c.name, text, `,"encoding":"` + c.name + `"`, want}}
 		}
-		inferAll(t, "f.csv", []tableCase{{c.text, text, "", c.want}})
+		inferAll(t, "f.csv", cases)
 	}
 }
 
+func TestDamagedRowOfUTF8IsDirty(t *testing.T) {
+	text := "id,name\n" + strings.Repeat("1,Köln\n", 9) + "2,K\xf6ln\n"
+	inferAll(t, "f.csv", []tableCase{{"one of ten", text, "", "id bigint|name string\n" + strings.Repeat("1|Köln\n", 9) + "! *is not UTF-8"}})
+}
+
 func TestInferSeveralFiles(t *testing.T) {
-	const first = "id,name\n1,M\xfcller\n"
+	const first = "id,name\n1,Müller\n"
 	for _, c := range []tableCase{
 		{"another order", "NAME,id\nb,2.50\n", "", "id decimal(38,6)|name string\n1|Müller\n2.500000|b"},
 		{"a missing column", "id\n2\n", "", `error: *no column "name"`},
@@ -321,7 +323,7 @@ func TestInferSeveralFiles(t *testing.T) {
 		{"no header", "2,b\n", "", "error: *first line is taken for the header"},
 		{"no header, only text", "x,b\n", "", `error: *no column "id"`},
 		{"another delimiter", "id;name\n2;b\n", "", `error: *no column "id"`},
-		{"another encoding", "id,name\n2,Müller\n", "", "error: *UTF-8"},
+		{"another encoding", "id,name\n2,M\xfcller\n", "", "error: *a.csv is in UTF-8, and"},
 	} {
 		c.settings = `,"infer":true` + c.settings
 		c.check(t, map[string]string{"a.csv": first, "b.csv.gz": gzipped(t, c.text)})
@@ -432,7 +434,7 @@ func TestInferredConformance(t *testing.T) {
 		}
 		return text + "\r\nTotal;;9\r\nEnd\r\n\r\n"
 	}
-	conform(t, map[string]string{"a.csv": text(0), "b.csv.gz": gzipped(t, text(30))}, `,"skipLastLines":2`, want, 0)
+	conform(t, map[string]string{"a.csv": text(0), "b.csv.gz": gzipped(t, text(30))}, `,"skipLastLines":2,"encoding":"Windows-1252"`, want, 0)
 }
 
 // A reader with a plan does not infer again, even if the files now say something else.
@@ -446,6 +448,22 @@ func TestPlanFixesWhatWasInferred(t *testing.T) {
 	later := readerOf(t, write(t, map[string]string{"f": "a;b\n1,234;5\n"}), `{"path":["DIR"],"infer":true}`)
 	later.setup.Columns, later.setup.Inferred = columns, string(found)
 	if got, err := read(t, later); err != nil || fmt.Sprint(got.Rows) != "[1.23400|5]" {
+		t.Errorf("read %v, %v", got, err)
+	}
+}
+
+// Earlier releases have guessed the encoding, and their plans still have it.
+func TestPlanFixesTheEncoding(t *testing.T) {
+	const job = `{"path":["DIR"],"infer":true}`
+	r := readerOf(t, write(t, map[string]string{"f": "a,b\n1,x\n"}), job)
+	columns, err := r.Describe(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	found, _ := r.Inferred()
+	later := readerOf(t, write(t, map[string]string{"f": "a,b\n1,M\xfcller\n"}), job)
+	later.setup.Columns, later.setup.Inferred = columns, strings.Replace(string(found), "UTF-8", "Windows-1252", 1)
+	if got, err := read(t, later); err != nil || fmt.Sprint(got.Rows) != "[1|Müller]" {
 		t.Errorf("read %v, %v", got, err)
 	}
 }

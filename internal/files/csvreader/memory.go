@@ -17,7 +17,7 @@ import (
 // memory is what the earlier files and settings of a job have shown. The ledger of the target stores it.
 type memory struct {
 	infer.Notation
-	// Encoding is that of the last file that was not in UTF-8.
+	// Encoding is that of the last file that was not in UTF-8. It is only proposed, because nothing shows whether a new file has it.
 	Encoding       string `json:"encoding,omitempty"`
 	FieldDelimiter string `json:"fieldDelimiter,omitempty"`
 	// KeepsSpaces says that the values have kept the spaces after the delimiter.
@@ -76,13 +76,6 @@ func (s *sampler) noteEarlier(key, value string) {
 	}
 	f := plugins.Finding{Severity: plugins.Note, Key: key, Text: fmt.Sprintf("%s is %q, as in the earlier files of this job", key, value)}
 	s.findings = append(s.findings, f.WithAdvice(remedy.JobHint("set %s if that has changed", remedy.Reader(key, ""))))
-}
-
-// fitsEarlierEncoding reports whether a guess leaves room for the encoding of the earlier files. Most alphabets share some
-// letters with Windows-1252, so that guess rules only GB18030 out.
-func (s *sampler) fitsEarlierEncoding(guess string) bool {
-	earlier := s.earlier.Encoding
-	return earlier != "" && (guess == "" || guess == "Windows-1252" && earlier != "GB18030" && earlier != guess)
 }
 
 // typeKey returns the key of a column in memory.Types.

@@ -185,12 +185,12 @@ func (s *sampler) bytesPerFile() int64 {
 	return int64(max(sampleBytes/max(1, len(s.sample)), headBytes/16))
 }
 
-// findEncoding looks at the lines that are not ASCII, in files without a byte order mark.
+// findEncoding refuses a file that has no byte order mark and is not in UTF-8, unless the job gives its encoding. Nearly
+// any bytes are valid in several character sets, so a wrong guess would garble the letters without an error.
 func (s *sampler) findEncoding(ctx context.Context, c *Config) error {
 	if c.Encoding != "" {
 		return s.checkEncoding(ctx, c)
 	}
-	var foreign []byte // from files that are not UTF-8
 	var inUTF8, inOther, marked string
 	for _, f := range s.sample {
 		left := s.bytesPerFile()
@@ -202,11 +202,11 @@ func (s *sampler) findEncoding(ctx context.Context, c *Config) error {
 			lines, size, err := foreignLines(text, left)
 			switch left -= size; {
 			case len(lines) == 0:
-			case textfile.GuessEncoding(lines) == "UTF-8":
+			case textfile.IsMostlyUTF8(lines):
 				inUTF8 = text.Name
 				s.warnOfTwoEncodings(text.Name, lines, s.earlier.Encoding, "UTF-8")
-			case len(foreign) < headBytes:
-				inOther, foreign = text.Name, append(foreign, lines...)
+			default:
+				inOther = cmp.Or(inOther, text.Name)
 			}
 			return left > 0, err
 		})
@@ -214,22 +214,28 @@ func (s *sampler) findEncoding(ctx context.Context, c *Config) error {
 			return err
 		}
 	}
-	switch s.found.Encoding = textfile.GuessEncoding(foreign); {
+	s.found.Encoding = "UTF-8"
+	switch {
 	case inOther != "" && inUTF8 != "":
 		return unclear("the encoding", &infer.Unclear{Why: fmt.Sprintf("%s is in UTF-8, and %s is not", inUTF8, inOther),
 			Hint: "read them in two jobs, or save all in UTF-8"})
-	case inOther != "" && s.fitsEarlierEncoding(s.found.Encoding):
-		s.found.Encoding = s.earlier.Encoding
-		s.noteEarlier("encoding", s.found.Encoding)
-	case s.found.Encoding == "":
-		hint := remedy.JobHint("add %s, or another one such as Windows-1250, GB18030, Big5 or Shift_JIS", remedy.Reader("encoding", "Windows-1252"))
-		return remedy.Attach(hint, unclear("the encoding", &infer.Unclear{Why: inOther + " is not in UTF-8, and its bytes fit several other character sets"}))
 	case inOther != "":
-		s.warn("encoding", remedy.JobHint("set %s if the file is in another one", remedy.Reader("encoding", "")), "%s is not in UTF-8, and its bytes are typical of %s", inOther, s.found.Encoding)
+		why := inOther + " is not in UTF-8, and has no byte order mark that names its character set"
+		return remedy.Attach(s.encodingHint(), unclear("the encoding", &infer.Unclear{Why: why}))
 	case marked != "":
 		s.findings = append(s.findings, plugins.Finding{Severity: plugins.Note, Key: "encoding", Text: marked + ", as its first bytes say"})
 	}
 	return nil
+}
+
+// encodingHint asks for the encoding of a file. Only that of the earlier files is a remedy with a value, because weft head and
+// the preview follow such a remedy.
+func (s *sampler) encodingHint() plugins.Advice {
+	if earlier := s.earlier.Encoding; earlier != "" {
+		return remedy.JobHint("add %s if it is written like the earlier files of this job", remedy.Reader("encoding", earlier))
+	}
+	return remedy.JobHint("name it with %s. Common ones are GB18030 for Chinese, Windows-1252 for Western Europe, Windows-1250, Windows-1251, Big5, Shift_JIS and EUC-KR",
+		remedy.Reader("encoding", ""))
 }
 
 // checkEncoding looks for files that may be in UTF-8, against the job's encoding. Those that surely are fail when they are read.

@@ -101,7 +101,7 @@ func TestManyNames(t *testing.T) {
 		columns[n-1-i].Name = fmt.Sprintf("COLUMN_%d", i)
 		config.Column[n-1-i] = textfile.ColumnSpec{Name: columns[n-1-i].Name, Index: -1}
 	}
-	l := &layout{config: config, columns: columns}
+	l := &layout{config: config, columns: columns, setup: new(plugins.Setup)}
 	if err := l.bind(&file{header: names}); err != nil {
 		t.Fatal(err)
 	}

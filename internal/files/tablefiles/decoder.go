@@ -17,6 +17,8 @@ import (
 type layout struct {
 	place   *Place
 	dialect plugins.Dialect
+	// setup words the hints of dirty rows.
+	setup plugins.Setup
 	// ownFiles: weft wrote the files, so a byte order mark is part of the first value.
 	ownFiles bool
 	// quote is the one that the writer has used in its own files; 0 for none.
@@ -51,6 +53,7 @@ type boundField struct {
 	value []byte // nil is NULL
 	// charset is what the open file is saved in.
 	charset textfile.Charset
+	setup   *plugins.Setup
 	// speller reads other spellings of values; nil if the job has none for the column.
 	speller *textfile.Speller
 }
@@ -125,7 +128,7 @@ func (l *layout) Options(p fileformat.Piece) (textfile.Options, error) {
 func (l *layout) Begin(text *textfile.Text, p fileformat.Piece) (*textfile.Decoder, error) {
 	for i := range l.fields {
 		f := &l.fields[i]
-		f.charset = text.Charset
+		f.charset, f.setup = text.Charset, &l.setup
 		switch {
 		case f.constant != nil:
 			f.fixed, f.value = true, []byte(*f.constant)
@@ -221,7 +224,7 @@ func (f *boundField) append(v *plugins.Vector, text []byte) *plugins.RowError {
 	switch f.Kind {
 	case plugins.KindString:
 		if !plugins.ValidUTF8(text) {
-			return &plugins.RowError{Column: f.Name, Code: plugins.RowEncoding, Cause: textfile.NotIn(f.charset, text)}
+			return &plugins.RowError{Column: f.Name, Code: plugins.RowEncoding, Cause: textfile.NotIn(f.setup, f.charset, text)}
 		}
 	case plugins.KindBytes:
 		if err := hivetype.ParseBinary(v, text); err != nil {

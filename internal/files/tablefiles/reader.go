@@ -55,7 +55,7 @@ func sourceOf(p *Place, setup plugins.Setup, find fsys.Find) filesource.Source {
 
 // layout returns how files are saved, without the columns.
 func (r *Reader) layout() *layout {
-	return &layout{place: &r.config.Place, dialect: r.setup.Dialect, maxRowBytes: textfile.MaxRowBytes(r.setup),
+	return &layout{place: &r.config.Place, dialect: r.setup.Dialect, setup: r.setup, maxRowBytes: textfile.MaxRowBytes(r.setup),
 		headerLines: r.config.HeaderLines, footerLines: r.config.SkipLastLines, spelling: r.config.Spelling,
 		onUTF8:      func(problem error) error { return r.RefuseOrWarn(&r.setup, "encoding", problem) },
 		shortIsNull: r.config.missingIsNull() || r.setup.Dialect == plugins.DialectFlinkX,

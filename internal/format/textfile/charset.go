@@ -19,6 +19,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/encoding/unicode/utf32"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -241,8 +242,8 @@ func (c Charset) Refuse(b *plugins.Batch, columns []plugins.Column, refused *plu
 }
 
 // NotIn returns the message for a text that is not valid in c.
-func NotIn(c Charset, text []byte) string {
-	const hint = "set encoding to what the file is saved in, such as GB18030 or Windows-1252"
+func NotIn(setup *plugins.Setup, c Charset, text []byte) string {
+	hint := remedy.InCause(*setup, "if the file is not damaged, name its character set with %s", remedy.Reader("encoding", ""))
 	if c.IsUTF8() {
 		return fmt.Sprintf("%.60q is not UTF-8: %s", text, hint)
 	}

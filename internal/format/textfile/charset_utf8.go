@@ -10,6 +10,29 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// HasNonASCII reports whether text has a byte above 127.
+func HasNonASCII(text []byte) bool {
+	var all byte
+	for _, c := range text {
+		all |= c
+	}
+	return all >= utf8.RuneSelf
+}
+
+// IsMostlyUTF8 reports whether a text is UTF-8, apart from a few damaged characters. Their rows become dirty.
+func IsMostlyUTF8(text []byte) bool {
+	var good, bad int
+	for len(text) > 0 {
+		r, size := utf8.DecodeRune(text)
+		if text = text[size:]; size > 1 {
+			good++
+		} else if r == utf8.RuneError {
+			bad++
+		}
+	}
+	return good >= 9*bad
+}
+
 // utf8Watcher reports a text that is in UTF-8, although it is read in another character set. Nearly any bytes are valid in
 // those, so the letters would be garbled without an error. The watcher stops at the first bytes that are not UTF-8.
 type utf8Watcher struct {

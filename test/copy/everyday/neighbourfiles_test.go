@@ -26,7 +26,7 @@ func TestNeighbourGivesNoNotationToAnAmbiguousFile(t *testing.T) {
 }
 
 func TestOddFileHoldsBackNoOthers(t *testing.T) {
-	for name, odd := range map[string]string{"delimiter": "id;v\n2;Köln\n", "encoding": "id,v\n2,K\xf6ln\n", "spaces": "id, v\n2, Köln\n"} {
+	for name, odd := range map[string]string{"delimiter": "id;v\n2;Köln\n", "spaces": "id, v\n2, Köln\n"} {
 		t.Run(name, func(t *testing.T) {
 			n := newNights(t)
 			n.put("in/a.csv", "id,v\n1,Köln\n")
@@ -40,6 +40,18 @@ func TestOddFileHoldsBackNoOthers(t *testing.T) {
 			n.Expect("SELECT v || count(*) FROM t GROUP BY v", "Köln4")
 		})
 	}
+}
+
+func TestFileOfAnInboxWaitsForItsEncoding(t *testing.T) {
+	n := newNights(t)
+	n.put("in/a.csv", "id,v\n1,Köln\n")
+	n.loadsInbox(0, "1 new")
+	n.put("in/b.csv", "id,v\n2,K\xf6ln\n")
+	n.put("in/c.csv", "id,v\n3,Köln\n")
+	n.loadsInbox(1, "b.csv is not in UTF-8")
+	n.Expect(allIDs, "1", "3")
+	n.loadsInbox(0, "1 new", "--encoding=Windows-1252")
+	n.Expect("SELECT v || count(*) FROM t GROUP BY v", "Köln3")
 }
 
 func TestUpsertWaitsBehindAnOddFile(t *testing.T) {

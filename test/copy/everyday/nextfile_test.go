@@ -52,8 +52,7 @@ func TestAmbiguousFileIsReadAsTheEarlierOnes(t *testing.T) {
 		"thousands":     {"id,v\n1,\"1.234,50\"\n", "", "id,v\n2,1.200\n", "1200"},
 		"decimal comma": {"id;v\n1;12,5\n", "", "id;v\n2;1,200\n", "1.2"},
 		"decimal point": {"id;v\n1;12.5\n", "", "id;v\n2;1.200\n", "1.2"},
-		"encoding":      {"id;v\n1;\xa3\xf3d\x9f\n", "--encoding=Windows-1250", "id;v\n2;Pozna\xf1\n", "Poznań"},
-		"UTF-8 again":   {"id;v\n1;K\xf6ln\n", "", "id;v\n2;Zürich\n", "Zürich"},
+		"UTF-8 again":   {"id;v\n1;K\xf6ln\n", "--encoding=Windows-1252", "id;v\n2;Zürich\n", "Zürich"},
 		"clear file":    {"id;v\n1;25/03/2026\n", "", "id;v\n2;04/13/2026\n", "2026-04-13"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -63,6 +62,16 @@ func TestAmbiguousFileIsReadAsTheEarlierOnes(t *testing.T) {
 			n.Expect("SELECT v || '' FROM t WHERE id = 2", c.want)
 		})
 	}
+}
+
+func TestEncodingOfEarlierFilesIsOnlyProposed(t *testing.T) {
+	const first, next = "id;v\n1;\xa3\xf3d\x9f\n", "id;v\n2;Pozna\xf1\n"
+	n := newNights(t)
+	n.appends("pay-0325.csv", first, 2, "name it with --encoding.")
+	n.appends("pay-0325.csv", first, 0, "", "--encoding=Windows-1250")
+	n.appends("pay-0401.csv", next, 2, "add --encoding Windows-1250 if")
+	n.appends("pay-0401.csv", next, 0, "", "--encoding=Windows-1250")
+	n.Expect("SELECT v FROM t ORDER BY id", "Łódź", "Poznań")
 }
 
 func TestEarlierFilesDecideOnlyIfTheyAgreeAndAreOfTheJob(t *testing.T) {
