@@ -1,45 +1,19 @@
 package client
 
 import (
-	"io"
-	"log/slog"
+	"context"
 
+	"github.com/weft-hadoop/weft/client/internal/checks"
+	"github.com/weft-hadoop/weft/client/internal/clean"
+	"github.com/weft-hadoop/weft/client/internal/connect"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Options configure a Client. With the zero value it behaves like the command weft without flags, but
-// cannot submit to YARN; see Program.
-type Options struct {
-	// Environ replaces the environment of the process. It names the site's files and the cluster, and has
-	// the values of ${env:NAME}.
-	Environ []string
-	// Defines change site settings, each as "section.key=value".
-	Defines []string
-	// StateDir is the folder of local runs and their positions; default ~/.weft. It may be on an object store,
-	// such as s3://bucket/weft.
-	StateDir string
-	// Principal and Keytab log in to Kerberos. The default is that of the site, or the ticket of kinit.
-	// ProxyUser is the user to act for.
-	Principal, Keytab, ProxyUser string
-	// Plugins are added to the built-in ones.
-	Plugins []plugins.Plugin
-	// Program is the file that the nodes of a cluster and detached runs execute. It is weft, or a program that calls
-	// cli.Main with the same Plugins. It must be built for this machine, from the same version of weft.
-	Program string
-	// Printed gets the rows of jobs that print them. By default they are discarded. Runs take
-	// turns, and write whole lines.
-	Printed io.Writer
-
-	// The following are called by several goroutines, and must return soon.
-
-	// Notify gets the events of all calls and runs.
-	Notify func(Event)
-	// Log gets the log records of all levels, without secrets.
-	Log slog.Handler
-	// OnSecret gets each secret before weft uses it, so that the program can keep it out of its own output.
-	OnSecret func(secret string)
-}
+// Options configure a Client: the site (Environ, Defines, StateDir), the login (Principal, Keytab, ProxyUser), further
+// Plugins, the Program for clusters and detached runs, and where output goes (Notify, Log, Printed, OnSecret). With the
+// zero value a Client behaves like the command weft without flags, but cannot submit to YARN.
+type Options = operation.Options
 
 // Client works with the runs of one user at one site.
 type Client struct {
@@ -48,9 +22,51 @@ type Client struct {
 
 // New reads the site settings and returns a Client. It connects to nothing.
 func New(o Options) (*Client, error) {
-	env, err := operation.New(operation.Options(o))
+	env, err := operation.New(o)
 	if err != nil {
-		return nil, exported(err)
+		return nil, asError(err)
 	}
 	return &Client{env}, nil
+}
+
+// WithClientTLS returns a Client that obeys what psql and mysql demand of TLS, as by PGSSLMODE or ssl-ca in .my.cnf, in
+// each login that has no password of its own. It also presents their certificate, so do not give it a URL from somebody else.
+func (c *Client) WithClientTLS() *Client { return &Client{connect.WithClientTLS(c.env)} }
+
+// Backend names a place where runs execute. Each has its own runs and positions.
+type Backend = operation.Backend
+
+const (
+	// Local is the process that starts the run, as with `weft run`.
+	Local = operation.Local
+	// YARN is the cluster that the environment names, as with `weft submit`.
+	YARN = operation.YARN
+	// Kubernetes is the namespace that the kubeconfig and the site settings name, as with `weft submit --cluster kubernetes`.
+	Kubernetes = operation.Kubernetes
+)
+
+// Plugins describes the built-in plugins and those of the options, with all their settings, by name.
+func (c *Client) Plugins() []plugins.Description { return c.env.Plugins() }
+
+// DoctorOptions say how a site is checked. Container also starts one container, and Wait limits the wait for it.
+type DoctorOptions = checks.DoctorOptions
+
+// Doctor checks that this machine and its cluster are ready for weft. It creates the staging folder if that is missing.
+func (c *Client) Doctor(ctx context.Context, o DoctorOptions) (*CheckReport, error) {
+	return withError(checks.Doctor(ctx, c.env, o))
+}
+
+type (
+	// CleanOptions name the Backend whose runs are cleaned. Without Remove nothing is changed.
+	CleanOptions = clean.Options
+	// CleanReport lists what was Removed, or would be, and what is Kept although it is old.
+	CleanReport = clean.Report
+	// CleanItem is one thing that is removed or kept.
+	CleanItem = clean.Item
+)
+
+// Clean finds what old runs have left behind: their folders, their leftovers in sources and targets, and uploaded
+// programs. It never touches an active run, or one whose unfinished commit must be resumed.
+func (c *Client) Clean(ctx context.Context, o CleanOptions) (*CleanReport, error) {
+	return withError(clean.Clean(ctx, c.env, o))
 }

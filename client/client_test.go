@@ -11,7 +11,7 @@ import (
 // Programs rely on this package, and the back ends below it, to leave their process alone.
 func TestLibraryNeverPrintsOrExits(t *testing.T) {
 	forbidden := regexp.MustCompile(`os\.(Stdout|Stderr|Stdin|Exit)|fmt\.Print|log\.(Fatal|Print)|signal\.Notify|spf13/cobra`)
-	for _, dir := range []string{".", "internal/*", "../client/internal/backend", "../client/internal/backend/local", "../client/internal/backend/yarn", "../client/internal/backend/kubernetes"} {
+	for _, dir := range []string{".", "internal/*", "internal/backend/local", "internal/backend/yarn", "internal/backend/kubernetes"} {
 		files, err := filepath.Glob(dir + "/*.go")
 		if err != nil || len(files) == 0 {
 			t.Fatal(dir, err)

@@ -10,7 +10,6 @@ import (
 
 	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
-	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 )
 
@@ -25,7 +24,7 @@ func TestSilentClusterRefusesOnlyAJobThatHadAFollowerThere(t *testing.T) {
 	c.kill(c.follow(LoadOptions{}))
 
 	mark := filepath.Join(c.env.StateDir, "cluster-followers", "there.json")
-	text, err := json.Marshal(map[string]any{"run_id": "there", "backend": "kubernetes", "job": (*job.Spec)(j.Spec()).Masked()})
+	text, err := json.Marshal(map[string]any{"run_id": "there", "backend": "kubernetes", "job": j.loaded.Spec.Masked()})
 	c.must(errors.Join(err, os.Mkdir(filepath.Dir(mark), 0o700), os.WriteFile(mark, text, 0o600)))
 	for _, setting := range []string{"", `"every": "1h"`} {
 		c.write(setting, maskOfMail)
@@ -49,7 +48,7 @@ func TestCheckOfAClusterNamesWhatManyTablesLack(t *testing.T) {
 	op := c.env.Begin("many")
 	defer op.Close()
 	checks := &backend.Checks{Session: op.Session, RunID: "many"}
-	c.must(checks.CheckPlugins(t.Context(), (*job.Spec)(j.Spec())))
+	c.must(checks.CheckPlugins(t.Context(), j.loaded.Spec.Masked()))
 	refusal, ok := errors.AsType[*backend.ChecksError](checks.Refuse())
 	if !ok || refusal.Facts.Side != fault.Source || refusal.Facts.MissingTable != "orders" {
 		t.Errorf("the refusal is %#v", refusal)

@@ -5,66 +5,37 @@ import (
 
 	"github.com/weft-hadoop/weft/client/internal/dirtyrows"
 	"github.com/weft-hadoop/weft/internal/run/dirty"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
-// DirtyRow is a row that a run refused: where it was read, the Column, Code and Cause, and the row as Value or Raw.
-type DirtyRow = dirty.Row
-
-// DirtyOptions select dirty rows.
-type DirtyOptions struct {
-	// Limit is the largest number of rows; 0 for all.
-	Limit int
-	// Code, if set, selects the rows with this reason.
-	Code plugins.RowCode
-	// Column, if not nil, selects the rows that were refused for this column. "" selects those refused as a whole.
-	Column *string
-}
-
-// DirtyRows has the selected dirty rows of a run. Dirty counts all of them.
-type DirtyRows struct {
-	// RunID names the run.
-	RunID string `json:"run_id"`
-	// Dirty counts all dirty rows of the run.
-	Dirty int64 `json:"rows_dirty"`
-	// Rows are those that were asked for.
-	Rows []DirtyRow `json:"rows"`
-	// Tables has the tables with dirty rows, of a run with many tables.
-	Tables []DirtyTable `json:"tables,omitempty"`
-}
-
-// DirtyTable counts the dirty rows of one table.
-type DirtyTable struct {
-	// Table is the name of the table.
-	Table string `json:"table"`
-	// Dirty counts its dirty rows.
-	Dirty int64 `json:"rows_dirty"`
-}
+type (
+	// DirtyOptions select dirty rows by their Code and Column. Limit is the largest number of rows; 0 for all.
+	DirtyOptions = dirtyrows.Options
+	// DirtyRows has the selected dirty Rows of a run. Dirty counts all of them.
+	DirtyRows = dirtyrows.Rows
+	// DirtyRow is a row that a run refused: where it was read, the Column, Code and Cause, and the row as Value or Raw.
+	DirtyRow = dirty.Row
+	// DirtyTable counts the dirty rows of one table.
+	DirtyTable = dirtyrows.Table
+	// DirtyExport names the File of an export, and counts its Rows. Its method Missing counts the dirty rows that the file lacks.
+	DirtyExport = dirtyrows.Exported
+	// DirtyReplay is an export with the Job that loads it, and the Command that runs this job.
+	DirtyReplay = dirtyrows.Replayed
+)
 
 // Dirty returns the rows that the run refused, each of them once, however often the run was resumed.
 func (r *Run) Dirty(ctx context.Context, o DirtyOptions) (*DirtyRows, error) {
-	rows, err := dirtyrows.List(ctx, r.handle, dirtyrows.Options(o))
-	return convertPointer(rows, publicDirtyRows), exported(err)
+	return withError(dirtyrows.List(ctx, r.handle, o))
 }
 
-// DirtyGroup counts the dirty rows with one table, column and code. Column is empty for rows that were refused as a whole.
-type DirtyGroup struct {
-	Table  string          `json:"table,omitempty"`
-	Column string          `json:"column"`
-	Code   plugins.RowCode `json:"code"`
-	Rows   int64           `json:"rows"`
+// ExportDirty writes dirty rows to a new file that only its owner can read. If its name ends in .csv, it has the
+// columns of the row, then the reason. Otherwise it has JSON lines. A .csv file takes the rows of one table.
+func (r *Run) ExportDirty(ctx context.Context, file string, o DirtyOptions) (*DirtyExport, error) {
+	return withError(dirtyrows.Export(ctx, r.handle, file, o))
 }
 
-// DirtyGroups reads all dirty rows and returns their groups, the largest first. They have no values.
-func (r *Run) DirtyGroups(ctx context.Context) ([]DirtyGroup, error) {
-	groups, err := dirtyrows.Groups(ctx, r.handle)
-	return convertAll(groups, publicDirtyGroup), exported(err)
+// ReplayDirty exports dirty rows to a .csv file, unless that exists, and writes a job beside it that loads it into the
+// same target. The default of file is RUN-dirty.csv, or RUN-TABLE-dirty.csv. If an existing file lacks dirty rows, they
+// get a further file and job, and the error names both.
+func (r *Run) ReplayDirty(ctx context.Context, file string, o DirtyOptions) (*DirtyReplay, error) {
+	return withError(dirtyrows.Replay(ctx, r.handle, file, o))
 }
-
-func publicDirtyRows(v dirtyrows.Rows) DirtyRows {
-	return DirtyRows{RunID: v.RunID, Dirty: v.Dirty, Rows: v.Rows, Tables: convertAll(v.Tables, publicDirtyTable)}
-}
-
-func publicDirtyTable(v dirtyrows.Table) DirtyTable { return DirtyTable(v) }
-
-func publicDirtyGroup(v dirtyrows.Group) DirtyGroup { return DirtyGroup(v) }

@@ -11,12 +11,13 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/accept"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
 func newAcceptCommand(e *env) *cobra.Command {
-	where := findFlags{FindOptions: client.FindOptions{OrJob: true}}
+	where := findFlags{FindOptions: runhandle.FindOptions{OrJob: true}}
 	cmd := &cobra.Command{
 		Use:   "accept RUN|JOB [ANSWER]",
 		Short: "Answer a refusal, so that the unchanged job goes on",
@@ -43,9 +44,9 @@ refused again. weft loads shows who has answered.`,
 				return err
 			}
 			if len(list) == 2 {
-				return e.accept(ctx, run, client.AcceptOptions{Answer: list[1]})
+				return e.accept(ctx, run, accept.Options{Answer: list[1]})
 			}
-			questions, err := run.Questions(ctx)
+			questions, err := accept.Questions(ctx, run)
 			if err != nil {
 				return err
 			}
@@ -61,8 +62,8 @@ refused again. weft loads shows who has answered.`,
 	return cmd
 }
 
-func (e *env) accept(ctx context.Context, run *client.Run, o client.AcceptOptions) error {
-	answered, err := run.Accept(ctx, o)
+func (e *env) accept(ctx context.Context, run *runhandle.Run, o accept.Options) error {
+	answered, err := accept.Answer(ctx, run, o)
 	if err != nil {
 		return err
 	}
@@ -71,7 +72,7 @@ func (e *env) accept(ctx context.Context, run *client.Run, o client.AcceptOption
 		for _, q := range answered {
 			fmt.Fprintf(&text, "accepted: %s%s\n", tablePrefix(q), q.EffectOf(q.Current(o.Answer)))
 		}
-		if slices.ContainsFunc(answered, func(q client.Question) bool { return q.IsLocal }) {
+		if slices.ContainsFunc(answered, func(q accept.Question) bool { return q.IsLocal }) {
 			text.WriteString("the answer holds only for runs with this state folder\n")
 		}
 		return text.String()
@@ -79,7 +80,7 @@ func (e *env) accept(ctx context.Context, run *client.Run, o client.AcceptOption
 }
 
 // askQuestions reads the answers from the terminal. An empty line leaves a question open.
-func (e *env) askQuestions(ctx context.Context, run *client.Run, questions []client.Question) error {
+func (e *env) askQuestions(ctx context.Context, run *runhandle.Run, questions []accept.Question) error {
 	lines := bufio.NewScanner(e.stdin)
 	for _, q := range questions {
 		fmt.Fprint(e.stderr, questionText(q))
@@ -90,7 +91,7 @@ func (e *env) askQuestions(ctx context.Context, run *client.Run, questions []cli
 		if answer == "" {
 			continue
 		}
-		if err := e.accept(ctx, run.WithTable(q.Selection()), client.AcceptOptions{Answer: answer, Seen: q.Seen()}); err != nil {
+		if err := e.accept(ctx, run.WithTable(q.Selection()), accept.Options{Answer: answer, Seen: q.Seen()}); err != nil {
 			return err
 		}
 	}
@@ -98,7 +99,7 @@ func (e *env) askQuestions(ctx context.Context, run *client.Run, questions []cli
 }
 
 // readAnswer asks until it has got an answer, an empty line or the end of the input.
-func (e *env) readAnswer(ctx context.Context, lines *bufio.Scanner, q client.Question) (string, error) {
+func (e *env) readAnswer(ctx context.Context, lines *bufio.Scanner, q accept.Question) (string, error) {
 	for {
 		fmt.Fprint(e.stderr, "Type an answer, or press Enter to change nothing: ")
 		hasLine := make(chan bool, 1)
@@ -117,14 +118,14 @@ func (e *env) readAnswer(ctx context.Context, lines *bufio.Scanner, q client.Que
 	}
 }
 
-func tablePrefix(q client.Question) string {
+func tablePrefix(q accept.Question) string {
 	if q.Table == "" {
 		return ""
 	}
 	return "table " + q.Table + ": "
 }
 
-func questionText(q client.Question) string {
+func questionText(q accept.Question) string {
 	text := tablePrefix(q) + oneLine(q.Cause) + "\n"
 	for _, a := range q.Answers {
 		text += "  " + a.Name + ": " + a.Effect + "\n"
@@ -132,7 +133,7 @@ func questionText(q client.Question) string {
 	return text
 }
 
-func questionsText(run string, questions []client.Question) string {
+func questionsText(run string, questions []accept.Question) string {
 	if len(questions) == 0 {
 		return "run " + run + " has no question\n"
 	}

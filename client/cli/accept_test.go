@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/accept"
 	"github.com/weft-hadoop/weft/internal/support/question"
 )
 
@@ -370,7 +370,7 @@ func TestAcceptedFileOfAnInbox(t *testing.T) {
 }
 
 func TestTerminalAsksUntilItHasAnAnswer(t *testing.T) {
-	q := client.Question{Question: *question.MassDelete.About("").Asked()}
+	q := accept.Question{Question: *question.MassDelete.About("").Asked()}
 	for typed, want := range map[string]string{"yes\n delete \n": "delete", "\ndelete\n": "", "yes\n": ""} {
 		e := &env{stderr: new(bytes.Buffer)}
 		if got, err := e.readAnswer(t.Context(), bufio.NewScanner(strings.NewReader(typed)), q); got != want || err != nil {

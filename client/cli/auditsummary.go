@@ -32,7 +32,7 @@ func writeAudit(b *strings.Builder, log *changelog.Report, width int) {
 		case isOff:
 		case t.Differing > 0:
 			note("drift", phrase.Plural(int(t.Differing), "row")+" with a difference, not repaired",
-				"this mirror is from an earlier release, so the audit only reports. With --compare-every 168h it also repairs")
+				"the audit of this mirror only reports. With --compare-every 168h it also repairs")
 		case t.Run.Drifted > t.Run.Repaired:
 			note("drift", phrase.Plural(int(t.Run.Drifted), "row")+" with a difference, left to a comparison of the whole table", "")
 		case t.Run.Repaired > 0:
@@ -46,7 +46,7 @@ func writeAudit(b *strings.Builder, log *changelog.Report, width int) {
 			note("dirty", "its proof leaves out "+phrase.Plural(t.DirtyRows, "dirty row"), "remove the cause. The follower tries each hour, and when it starts")
 		}
 		if t.OnlyReports && t.Differing == 0 {
-			note("no repair", "an earlier release has created it, so its audit only reports", "with --compare-every 168h it also repairs")
+			note("no repair", "its audit only reports", "with --compare-every 168h it also repairs")
 		}
 		if t.Method == audit.Off && !isOff {
 			note("no audit", t.Because, "")

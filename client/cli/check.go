@@ -8,8 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/checks"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -41,14 +42,14 @@ many tables, those with a similar finding share a line; --table NAME shows all o
 				return usage(cmd, errors.New("--table needs --connect, because only the source knows its tables"))
 			}
 			j, err := e.readJob(cmd, list[0], &flags)
-			if problem, ok := errors.AsType[*client.Error](err); ok && problem.Diagnostics != nil {
+			if problem, ok := errors.AsType[*apierror.Error](err); ok && problem.Diagnostics != nil {
 				line := lineOf(plugins.Fail, job.Warning{Subject: "job", Message: fmt.Sprintf("%s cannot run: %s", list[0], diagnosticCounts(problem.Diagnostics))})
-				return e.printChecks(&client.CheckReport{Checks: []client.CheckResult{client.CheckResult(line)}, Diagnostics: problem.Diagnostics, ExitCode: problem.ExitCode})
+				return e.printChecks(&checks.Report{Checks: []backend.CheckResult{backend.CheckResult(line)}, Diagnostics: problem.Diagnostics, ExitCode: problem.ExitCode})
 			}
 			if err != nil {
 				return err
 			}
-			report, err := e.client.Check(cmd.Context(), j.WithTable(table), client.CheckOptions{Connect: connect})
+			report, err := checks.Job(cmd.Context(), e.client, j.WithTable(table), checks.Options{Connect: connect})
 			if err != nil {
 				return err
 			}
@@ -79,7 +80,7 @@ func diagnosticCounts(list []diag.Diagnostic) string {
 }
 
 // printChecks prints a report, and gives the exit code of its first failure.
-func (e *env) printChecks(r *client.CheckReport) error {
+func (e *env) printChecks(r *checks.Report) error {
 	return exitWith(r.ExitCode, e.print("checks", r, func() string {
 		var b strings.Builder
 		_ = errcode.Diagnostics(&b, r.Diagnostics) // into memory
@@ -92,7 +93,7 @@ func (e *env) printChecks(r *client.CheckReport) error {
 }
 
 // writeChecks prints the results. If they are about several tables, these come last, in groups.
-func writeChecks(b *strings.Builder, results []client.CheckResult) {
+func writeChecks(b *strings.Builder, results []backend.CheckResult) {
 	var notes []tableNote
 	for _, l := range results {
 		if l.Table != "" {
@@ -113,7 +114,7 @@ func writeChecks(b *strings.Builder, results []client.CheckResult) {
 }
 
 // checkResult is a result with its forms for people.
-type checkResult client.CheckResult
+type checkResult backend.CheckResult
 
 // lineOf grades a warning.
 func lineOf(severity plugins.Severity, w job.Warning) checkResult {

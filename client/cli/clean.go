@@ -7,11 +7,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/clean"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 )
 
 func newCleanCommand(e *env) *cobra.Command {
-	var o client.CleanOptions
+	var o clean.Options
 	cmd := &cobra.Command{
 		Use:   "clean",
 		Short: "Remove what old runs have left behind",
@@ -31,9 +32,9 @@ Without a cluster that is the default.`,
 		Args:    args(noArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.Backend = e.client.ClusterOrLocal(); cmd.Flags().Changed("state-dir") {
-				o.Backend = client.Local
+				o.Backend = operation.Local
 			}
-			report, err := e.client.Clean(cmd.Context(), o)
+			report, err := clean.Clean(cmd.Context(), e.client, o)
 			if err != nil {
 				return err
 			}
@@ -54,7 +55,7 @@ func noArgs(_ *cobra.Command, list []string) error {
 	return nil
 }
 
-func cleanText(r *client.CleanReport) string {
+func cleanText(r *clean.Report) string {
 	var b strings.Builder
 	verb, tail := "removed", ""
 	if r.DryRun {
@@ -86,7 +87,7 @@ func cleanText(r *client.CleanReport) string {
 }
 
 // cleanLine returns an item as one line.
-func cleanLine(c client.CleanItem) string {
+func cleanLine(c clean.Item) string {
 	name := c.Path
 	if c.Table != "" {
 		name = "table " + oneLine(c.Table) + " " + name

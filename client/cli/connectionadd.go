@@ -13,7 +13,9 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/connect"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/support/jobsetting"
 	"github.com/weft-hadoop/weft/internal/support/secrettext"
@@ -54,13 +56,13 @@ a terminal, and keeps it in a file that only you can read.`,
 	return cmd
 }
 
-func passwordValue(text string) client.ConnectionValue {
-	return client.ConnectionValue{Path: client.JobPath{"password"}, Text: text, IsSecret: true}
+func passwordValue(text string) connections.Value {
+	return connections.Value{Path: jobtext.Path{"password"}, Text: text, IsSecret: true}
 }
 
 // edit refuses a password on the command line. The site file refuses one among the parameters.
-func (f *connectionFlags) edit(name, url string, stdin io.Reader) (client.ConnectionEdit, error) {
-	edit := client.ConnectionEdit{Name: name, URL: url, Description: f.description, IsNew: true, SharesPasswords: true}
+func (f *connectionFlags) edit(name, url string, stdin io.Reader) (connections.Edit, error) {
+	edit := connections.Edit{Name: name, URL: url, Description: f.description, IsNew: true, SharesPasswords: true}
 	password := f.password
 	if password == "-" {
 		line, err := bufio.NewReader(stdin).ReadString('\n')
@@ -81,22 +83,22 @@ func (f *connectionFlags) edit(name, url string, stdin io.Reader) (client.Connec
 			return edit, fmt.Errorf("--parameter %s is given twice with different values", key)
 		}
 		given[key] = text
-		path := client.JobPath{"parameter"}
+		path := jobtext.Path{"parameter"}
 		for step := range strings.SplitSeq(key, ".") {
 			path = path.To(step)
 		}
-		edit.Values = append(edit.Values, client.ConnectionValue{Path: path, Text: text})
+		edit.Values = append(edit.Values, connections.Value{Path: path, Text: text})
 	}
 	return edit, nil
 }
 
-func (e *env) addConnection(ctx context.Context, edit client.ConnectionEdit, f *connectionFlags) error {
+func (e *env) addConnection(ctx context.Context, edit connections.Edit, f *connectionFlags) error {
 	if !f.noTest {
 		if err := e.testNewConnection(ctx, &edit, f.password == ""); err != nil {
 			return err
 		}
 	}
-	if err := e.client.SaveConnection(edit); err != nil {
+	if err := connections.Save(e.client, edit); err != nil {
 		return err
 	}
 	text := fmt.Sprintf("saved the connection %s; weft connections tables %[1]s shows its tables\n", edit.Name)
@@ -104,8 +106,8 @@ func (e *env) addConnection(ctx context.Context, edit client.ConnectionEdit, f *
 }
 
 // testNewConnection gives the edit a password from the terminal, if the server wants one.
-func (e *env) testNewConnection(ctx context.Context, edit *client.ConnectionEdit, lacksPassword bool) error {
-	result, err := e.client.WithClientLogins().TryConnection(ctx, *edit)
+func (e *env) testNewConnection(ctx context.Context, edit *connections.Edit, lacksPassword bool) error {
+	result, err := connections.Try(ctx, connect.WithClientLogins(e.client), *edit)
 	wantsPassword := err == nil && result.Code == errcode.Auth && lacksPassword
 	if terminal, ok := e.stdin.(*os.File); wantsPassword && ok && term.IsTerminal(int(terminal.Fd())) {
 		password, err := e.askPassword(ctx, terminal, edit.Name)
@@ -129,7 +131,7 @@ func newConnectionRemoveCommand(e *env) *cobra.Command {
 	return &cobra.Command{Use: "remove NAME", Short: "Remove one of your connections, with its stored password", Example: "  weft connections remove shop",
 		Args: oneArg("connection"), ValidArgsFunction: e.completeConnections(1, cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(_ *cobra.Command, list []string) error {
-			if err := e.client.RemoveConnection(list[0]); err != nil {
+			if err := connections.Remove(e.client, list[0]); err != nil {
 				return err
 			}
 			return e.print("connection", map[string]any{"name": list[0]}, func() string { return "removed the connection " + oneLine(list[0]) + "\n" })

@@ -7,14 +7,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/connect"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 func newConnectionsCommand(e *env) *cobra.Command {
 	list := func(*cobra.Command, []string) error {
-		all := e.client.Connections()
+		all := connections.List(e.client)
 		return e.print("connections", map[string]any{"connections": all}, func() string { return connectionsText(all) })
 	}
 	cmd := &cobra.Command{
@@ -32,7 +34,7 @@ Without a subcommand, weft lists them.`,
 		&cobra.Command{Use: "test [NAME...]", Short: "Log in to some connections or to all, and say what fails", Example: "  weft connections test shop dwh",
 			ValidArgsFunction: e.completeConnections(0, cobra.ShellCompDirectiveNoFileComp),
 			RunE: func(cmd *cobra.Command, names []string) error {
-				report, err := e.client.WithClientLogins().TestConnections(cmd.Context(), names...)
+				report, err := connections.Test(cmd.Context(), connect.WithClientLogins(e.client), names...)
 				if err != nil {
 					return err
 				}
@@ -45,7 +47,7 @@ Without a subcommand, weft lists them.`,
 			Example: "  weft connections tables shop\n  weft connections tables dwh/sales/", Args: oneArg("connection"),
 			ValidArgsFunction: e.completeConnections(1, cobra.ShellCompDirectiveNoFileComp),
 			RunE: func(cmd *cobra.Command, list []string) error {
-				tables, err := e.client.WithClientLogins().Tables(cmd.Context(), list[0])
+				tables, err := connect.Tables(cmd.Context(), connect.WithClientLogins(e.client), list[0])
 				if err != nil {
 					return err
 				}
@@ -56,7 +58,7 @@ Without a subcommand, weft lists them.`,
 
 const noConnections = `no site file has "connections"; weft connections add NAME URL adds one` + "\n"
 
-func connectionsText(list []client.Connection) string {
+func connectionsText(list []connections.Connection) string {
 	if len(list) == 0 {
 		return noConnections
 	}
@@ -95,11 +97,11 @@ func catalogueText(tables []plugins.Table) string {
 // shell does what otherwise says.
 func (e *env) completeConnections(arguments int, otherwise cobra.ShellCompDirective) cobra.CompletionFunc {
 	return func(_ *cobra.Command, given []string, begun string) (names []string, _ cobra.ShellCompDirective) {
-		c, err := client.New(client.Options{Environ: e.environ, Plugins: e.Plugins})
+		c, err := operation.New(operation.Options{Environ: e.environ, Plugins: e.Plugins})
 		if err != nil || arguments > 0 && len(given) >= arguments {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		for _, connection := range c.Connections() {
+		for _, connection := range connections.List(c) {
 			if strings.HasPrefix(connection.Name, begun) {
 				names = append(names, cobra.CompletionWithDesc(connection.Name, oneLine(connection.URL)))
 			}

@@ -13,8 +13,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/copyjob"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/pseudonyms"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/yamltext"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
@@ -26,14 +28,14 @@ import (
 // copyFlags are the flags of `weft copy`.
 type copyFlags struct {
 	runFlags
-	client.CopyOptions
+	copyjob.Options
 	// ofJob has the flags that say what the job is.
 	ofJob          *pflag.FlagSet
 	save           string
 	dryRun, submit bool
 	limit          int64
 	errorLimit     string
-	// allowsMassDelete and takesOver are --allow-mass-delete and --take-over of weft copy. Those of weft sync are in CopyOptions.
+	// allowsMassDelete and takesOver are --allow-mass-delete and --take-over of weft copy. Those of weft sync are in Options.
 	allowsMassDelete, takesOver bool
 }
 
@@ -279,15 +281,15 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 		}
 		options.Setting = append(slices.Clone(options.Setting), setting)
 	}
-	built, err := e.client.BuildCopy(ctx, options)
-	if errors.Is(err, client.ErrManyIntoOne) && f.writesWorkbook() {
+	built, err := copyjob.Build(ctx, e.client, options)
+	if errors.Is(err, copyjob.ErrManyIntoOne) && f.writesWorkbook() {
 		if options, err = e.withSheetFiles(cmd, f, options); err == nil {
-			built, err = e.client.BuildCopy(ctx, options)
+			built, err = copyjob.Build(ctx, e.client, options)
 		}
 	}
 	if err == nil && f.save != "" && options.Pseudonyms == 0 && built.HasPseudonyms { // a job file must name their version
-		if options.Pseudonyms, err = e.client.PseudonymsOfCommand(cmd.Context(), built.Name, f.argument()); err == nil {
-			built, err = e.client.BuildCopy(ctx, options)
+		if options.Pseudonyms, err = pseudonyms.OfCommand(cmd.Context(), e.client, built.Name, f.argument()); err == nil {
+			built, err = copyjob.Build(ctx, e.client, options)
 		}
 	}
 	if err != nil {
@@ -343,7 +345,7 @@ func replaceHintOfRows(err error, hint plugins.Advice) {
 }
 
 // printSaved writes the job to a file, and says so, or prints it.
-func (e *env) printSaved(built *client.Copy, path string) error {
+func (e *env) printSaved(built *copyjob.Job, path string) error {
 	if path == "-" {
 		_, err := e.rows.Write(built.Text)
 		return err
@@ -366,7 +368,7 @@ func (e *env) saveJob(path string, text []byte) error {
 	if err == nil {
 		_, err = file.Write(text)
 		if err = errors.Join(err, file.Close()); err == nil {
-			_ = e.client.MarkNewJob(path) // a state folder that cannot be written gets no runs either
+			_ = jobload.MarkNew(e.client, path) // a state folder that cannot be written gets no runs either
 			return nil
 		}
 		err = errors.Join(err, os.Remove(path))

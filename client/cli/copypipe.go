@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/copyjob"
 	"github.com/weft-hadoop/weft/internal/files/fileurl"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -39,11 +39,11 @@ func (f *copyFlags) checkPipes(cmd *cobra.Command) error {
 }
 
 // replacePipes returns the options of a copy with temporary files in place of its pipes.
-func (e *env) replacePipes(cmd *cobra.Command, f *copyFlags) (o client.CopyOptions, err error) {
+func (e *env) replacePipes(cmd *cobra.Command, f *copyFlags) (o copyjob.Options, err error) {
 	if err := f.checkPipes(cmd); err != nil {
 		return o, err
 	}
-	o = f.CopyOptions
+	o = f.Options
 	o.Source, err = e.readPipe(cmd.Context(), f.Source)
 	if err != nil || !isPipe(f.Target) {
 		return o, err

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/copyjob"
 	"github.com/weft-hadoop/weft/internal/format/xlsxfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -56,7 +56,7 @@ func (f *copyFlags) checkWorkbook(cmd *cobra.Command) error {
 }
 
 // withSheetFiles returns the options of a copy into the temporary workbooks.
-func (e *env) withSheetFiles(cmd *cobra.Command, f *copyFlags, o client.CopyOptions) (_ client.CopyOptions, err error) {
+func (e *env) withSheetFiles(cmd *cobra.Command, f *copyFlags, o copyjob.Options) (_ copyjob.Options, err error) {
 	if err := f.checkWorkbook(cmd); err != nil {
 		return o, err
 	}

@@ -11,8 +11,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/copyjob"
+	"github.com/weft-hadoop/weft/client/internal/cutoverjob"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
+	"github.com/weft-hadoop/weft/internal/migrate/catalogues"
 	"github.com/weft-hadoop/weft/internal/migrate/cutover"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/pick"
@@ -28,7 +32,7 @@ var refusedMirrorFlags = []string{"where", "mask", "deletes"}
 // cutoverFlags are the flags of `weft cutover`.
 type cutoverFlags struct {
 	sync copyFlags
-	client.CutoverOptions
+	cutoverjob.Options
 	reverse                bool
 	reverseJob, missingSQL string
 }
@@ -60,9 +64,9 @@ Name the SOURCE and TARGET of weft sync with the same flags, or its job file.`,
 	flags := cmd.Flags()
 	flags.BoolVar(&f.DryRun, "dry-run", false, "say whether the move is ready and what is left to do, and change nothing")
 	flags.BoolVar(&f.Prepare, "prepare", false, "catch up, complete the schema and renew old proofs while the application runs; close nothing")
-	flags.DurationVar(&f.ProofAge, "proof-age", client.DefaultProofAge, "compare each table whose last audit is older than this `DURATION`")
+	flags.DurationVar(&f.ProofAge, "proof-age", cutoverjob.DefaultProofAge, "compare each table whose last audit is older than this `DURATION`")
 	flags.BoolVar(&f.CompareAll, "compare-all", false, "compare all rows now")
-	flags.DurationVar(&f.Idle, "idle", client.DefaultIdle, "the `DURATION` for which the source must have no write")
+	flags.DurationVar(&f.Idle, "idle", cutoverjob.DefaultIdle, "the `DURATION` for which the source must have no write")
 	flags.StringSliceVar(&f.AcceptMissing, "accept-missing", nil, "go on although the target is missing objects of these `KINDS`, such as views,counters")
 	flags.Lookup("accept-missing").NoOptDefVal = cutover.AllKinds
 	flags.StringArrayVar(&f.Accept, "accept", nil, "go on although the object with this `NAME` is missing or different")
@@ -140,10 +144,10 @@ func (e *env) cutOver(cmd *cobra.Command, f *cutoverFlags, list []string) error 
 	if err != nil {
 		return err
 	}
-	f.Wait = func(ctx context.Context, run *client.Run) (*client.Result, error) {
+	f.Wait = func(ctx context.Context, run *runhandle.Run) (*job.Result, error) {
 		return e.wait(ctx, run, f.sync.follow.progress, true)
 	}
-	report, err := e.client.Cutover(cmd.Context(), j, f.CutoverOptions)
+	report, err := cutoverjob.OfJob(cmd.Context(), e.client, j, f.Options)
 	if err != nil {
 		return interrupted(cmd.Context(), err)
 	}
@@ -154,14 +158,14 @@ func (e *env) cutOver(cmd *cobra.Command, f *cutoverFlags, list []string) error 
 }
 
 // saveMissingItems only warns of a failure, because the exit code tells the state of the cut-over.
-func (e *env) saveMissingItems(path string, items []client.MissingItem) {
+func (e *env) saveMissingItems(path string, items []catalogues.Item) {
 	if err := writeMissingSQL(path, items); err != nil {
 		e.warn(job.Warning{Subject: "--" + missingSQLFlag, Message: "the file is not written: " + err.Error()})
 	}
 }
 
 // loadMirror gives SOURCE and TARGET the job that a follower with --by log and --with schema has, or one with --data-only.
-func (e *env) loadMirror(cmd *cobra.Command, f *cutoverFlags, list []string) (*client.Job, error) {
+func (e *env) loadMirror(cmd *cobra.Command, f *cutoverFlags, list []string) (*jobload.Job, error) {
 	sync := &f.sync
 	if len(list) == 1 {
 		return e.loadJob(cmd, list[0], &sync.job)
@@ -176,7 +180,7 @@ func (e *env) loadMirror(cmd *cobra.Command, f *cutoverFlags, list []string) (*c
 	return e.buildJobOfTarget(cmd, sync)
 }
 
-// loadWayBack sets CutoverOptions.Reverse, and returns the command that starts that sync.
+// loadWayBack sets Options.Reverse, and returns the command that starts that sync.
 func (e *env) loadWayBack(cmd *cobra.Command, f *cutoverFlags) (command string, err error) {
 	if f.reverseJob != "" {
 		f.Reverse, err = e.loadJob(cmd, f.reverseJob, &jobFlags{params: f.sync.job.params})
@@ -186,11 +190,11 @@ func (e *env) loadWayBack(cmd *cobra.Command, f *cutoverFlags) (command string, 
 		return "", nil
 	}
 	o := f.sync.Reversed()
-	built, err := e.client.BuildReversed(cmd.Context(), o)
+	built, err := copyjob.BuildReversed(cmd.Context(), e.client, o)
 	if err != nil {
 		return "", err
 	}
-	load := client.LoadOptions{Text: built.Text, Secrets: f.sync.job.load.Secrets}
+	load := jobload.Options{Text: built.Text, Secrets: f.sync.job.load.Secrets}
 	f.Reverse, err = e.loadJob(cmd, o.FileName(), &jobFlags{params: f.sync.job.params, load: load})
 	command = syncCommand(o)
 	if f.sync.job.load.Prune { // otherwise the cut-over back would meet stale columns and tables
@@ -199,8 +203,8 @@ func (e *env) loadWayBack(cmd *cobra.Command, f *cutoverFlags) (command string, 
 	return command, err
 }
 
-// syncCommand returns the command line of a follower with the options that CopyOptions.Reversed sets.
-func syncCommand(o client.CopyOptions) string {
+// syncCommand returns the command line of a follower with the options that copyjob.Options.Reversed sets.
+func syncCommand(o copyjob.Options) string {
 	words := []string{"weft sync", job.ShellWord(o.Source), job.ShellWord(o.Target), "--by log", pick.If(o.DataOnly, "--data-only", "--with "+strings.Join(o.With, ",")), "--every 1s"}
 	add := func(flag string, values []string) {
 		for _, value := range values {

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/migrate/cutover"
 )
 
@@ -23,7 +22,7 @@ var cutoverHeadlines = map[string]string{
 const shownProofs = 5
 
 // cutoverText describes a cut-over. back is the command that starts the way back, or "".
-func cutoverText(r *client.Cutover, back string) string {
+func cutoverText(r *cutover.Report, back string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s  %s\n", strings.ToUpper(r.State), cutoverHeadlines[r.State])
 	line := func(label, format string, args ...any) {
@@ -43,7 +42,7 @@ func cutoverText(r *client.Cutover, back string) string {
 		line("way back", "start it now, because the target must keep its log until then. Source and target have changed places, also for their passwords")
 		line("", "= %s", escapeLineFeeds(back))
 	}
-	for label, findings := range [][]client.CutoverFinding{r.Problems, r.Notes} {
+	for label, findings := range [][]cutover.Finding{r.Problems, r.Notes} {
 		for _, f := range findings {
 			line([]string{"problem", "note"}[label], "%s", escapeLineFeeds(f.Text))
 			if f.Hint != "" {

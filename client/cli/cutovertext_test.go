@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/migrate/cutover"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -13,7 +12,7 @@ import (
 
 func TestUnlistedTablesHaveOnlyTheirOwnProofs(t *testing.T) {
 	for proved, want := range map[int]string{0: "no proof yet", 1: "1 without a proof yet", 2: "their proofs are newer"} {
-		report := &client.Cutover{Tables: make([]cutover.Proof, shownProofs+2)}
+		report := &cutover.Report{Tables: make([]cutover.Proof, shownProofs+2)}
 		for i := range proved {
 			report.Tables[i] = cutover.Proof{Proved: time.Now(), AgeSeconds: new(1.0)}
 		}

@@ -12,7 +12,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/diff"
+	"github.com/weft-hadoop/weft/internal/check/rowdiff"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 )
@@ -21,7 +22,7 @@ import (
 const defaultDiffWait = 2 * time.Minute
 
 func newDiffCommand(e *env) *cobra.Command {
-	var o client.DiffOptions
+	var o diff.Options
 	var all bool
 	var params []string
 	cmd := &cobra.Command{
@@ -65,9 +66,9 @@ A job file names both sides, with their tables, filters, masks and keys. It take
 				return err
 			}
 			o.AskPasswords = e.askPasswords
-			return e.printDiff(o.Rows, all, func(shown client.DiffJobOptions) (*client.Diff, error) {
+			return e.printDiff(o.Rows, all, func(shown diff.JobOptions) (*diff.Result, error) {
 				o.Rows, o.EachRow = shown.Rows, shown.EachRow
-				return e.client.Diff(cmd.Context(), o)
+				return diff.Compare(cmd.Context(), e.client, o)
 			})
 		},
 	}
@@ -103,7 +104,7 @@ A job file names both sides, with their tables, filters, masks and keys. It take
 	return cmd
 }
 
-func (e *env) checkDiffFlags(flags *pflag.FlagSet, o client.DiffOptions, all bool) (err error) {
+func (e *env) checkDiffFlags(flags *pflag.FlagSet, o diff.Options, all bool) (err error) {
 	switch {
 	case o.Rows < 0:
 		return fmt.Errorf("--rows %d: want at least 0", o.Rows)
@@ -127,7 +128,7 @@ func (e *env) checkDiffFlags(flags *pflag.FlagSet, o client.DiffOptions, all boo
 // diffJobFlags are the flags of weft diff that a job file leaves open.
 var diffJobFlags = []string{"param", "table", "wait", "rows", "all"}
 
-func (e *env) diffJob(cmd *cobra.Command, path string, params []string, o client.DiffOptions, all bool) (err error) {
+func (e *env) diffJob(cmd *cobra.Command, path string, params []string, o diff.Options, all bool) (err error) {
 	cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
 		if flag.Changed && !slices.Contains(diffJobFlags, flag.Name) {
 			err = fmt.Errorf("--%s needs SOURCE and TARGET; a job file has its own settings", flag.Name)
@@ -148,20 +149,20 @@ func (e *env) diffJob(cmd *cobra.Command, path string, params []string, o client
 	if len(o.Tables) == 1 {
 		j = j.WithTable(o.Tables[0])
 	}
-	return e.printDiff(o.Rows, all, func(shown client.DiffJobOptions) (*client.Diff, error) {
+	return e.printDiff(o.Rows, all, func(shown diff.JobOptions) (*diff.Result, error) {
 		shown.Wait = o.Wait
-		return e.client.DiffJob(cmd.Context(), j, shown)
+		return diff.CompareJob(cmd.Context(), e.client, j, shown)
 	})
 }
 
 // comparison compares two sides, and reports the rows that its argument asks for.
-type comparison func(client.DiffJobOptions) (*client.Diff, error)
+type comparison func(diff.JobOptions) (*diff.Result, error)
 
 func (e *env) printDiff(rows int, all bool, compare comparison) error {
 	if all {
 		return e.printAllDifferences(compare)
 	}
-	d, err := compare(client.DiffJobOptions{Rows: rows})
+	d, err := compare(diff.JobOptions{Rows: rows})
 	if err != nil {
 		return err
 	}
@@ -172,13 +173,13 @@ func (e *env) printAllDifferences(compare comparison) error {
 	out := bufio.NewWriter(e.rows)
 	lines := json.NewEncoder(controlEscaper{w: out})
 	lines.SetEscapeHTML(false)
-	printRow := func(table string, row client.DiffRow) error {
+	printRow := func(table string, row rowdiff.Row) error {
 		return lines.Encode(struct {
 			Table string `json:"table"`
-			client.DiffRow
+			rowdiff.Row
 		}{table, row})
 	}
-	d, err := compare(client.DiffJobOptions{EachRow: printRow})
+	d, err := compare(diff.JobOptions{EachRow: printRow})
 	if err := cmp.Or(err, out.Flush()); err != nil {
 		return err
 	}

@@ -8,15 +8,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/diff"
+	"github.com/weft-hadoop/weft/internal/check/rowdiff"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
 // diffText describes a comparison. isPlain is for a terminal, here and below.
-func diffText(d *client.Diff, isPlain bool) string {
+func diffText(d *diff.Result, isPlain bool) string {
 	var b strings.Builder
 	header := []string{"TABLE", "STATE", "EQUAL", "CHANGED", "MISSING", "EXTRA"}
-	writeRows(&b, header, d.Tables, 0, func(t client.TableDiff) []string {
+	writeRows(&b, header, d.Tables, 0, func(t diff.Table) []string {
 		return []string{t.Table, t.State, fmt.Sprint(t.Equal), fmt.Sprint(t.Changed), fmt.Sprint(t.Missing), fmt.Sprint(t.Extra)}
 	}, "")
 	equal := 0
@@ -39,7 +40,7 @@ func diffText(d *client.Diff, isPlain bool) string {
 }
 
 // diffDetails returns the notes on a table, and its rows. all is the command or the flag that prints all rows.
-func diffDetails(t client.TableDiff, all string, isPlain bool) (lines []string) {
+func diffDetails(t diff.Table, all string, isPlain bool) (lines []string) {
 	if t.State == "missing" {
 		return []string{"the target has no table " + t.Target}
 	}
@@ -70,7 +71,7 @@ func diffDetails(t client.TableDiff, all string, isPlain bool) (lines []string) 
 	return lines
 }
 
-func diffRowText(row client.DiffRow, isPlain bool) string {
+func diffRowText(row rowdiff.Row, isPlain bool) string {
 	parts := []string{fmt.Sprintf("%-7s", row.Kind), valuesText(row.Key), row.Cause}
 	if row.Kind == "changed" {
 		format := "%s: %s -> %s"

@@ -12,7 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/dirtyrows"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
@@ -91,24 +93,24 @@ func (f *dirtyFlags) check() error {
 }
 
 // dirtyRows shows, exports or replays the dirty rows of a run.
-func (e *env) dirtyRows(ctx context.Context, run *client.Run, f *dirtyFlags) error {
+func (e *env) dirtyRows(ctx context.Context, run *runhandle.Run, f *dirtyFlags) error {
 	const what = "dirty rows"
-	o := client.DirtyOptions{Limit: f.limit, Code: plugins.RowCode(f.code)}
+	o := dirtyrows.Options{Limit: f.limit, Code: plugins.RowCode(f.code)}
 	switch {
 	case f.replay:
-		wrote, err := run.ReplayDirty(ctx, f.export, o)
+		wrote, err := dirtyrows.Replay(ctx, run, f.export, o)
 		if err != nil {
 			return err
 		}
 		return e.print(what, wrote, func() string { return replayText(wrote) })
 	case f.export != "":
-		wrote, err := run.ExportDirty(ctx, f.export, o)
+		wrote, err := dirtyrows.Export(ctx, run, f.export, o)
 		if err != nil {
 			return err
 		}
 		return e.print(what, wrote, func() string { return exportText(wrote) })
 	}
-	shown, err := run.Dirty(ctx, o)
+	shown, err := dirtyrows.List(ctx, run, o)
 	if err != nil {
 		return err
 	}
@@ -116,7 +118,7 @@ func (e *env) dirtyRows(ctx context.Context, run *client.Run, f *dirtyFlags) err
 }
 
 // dirtyTable shows rows. anyCode says that they were not selected by their reason.
-func dirtyTable(shown *client.DirtyRows, anyCode bool) string {
+func dirtyTable(shown *dirtyrows.Rows, anyCode bool) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s in %s\n", phrase.Plural(int(shown.Dirty), "dirty row"), shown.RunID)
 	header := ""
@@ -124,11 +126,11 @@ func dirtyTable(shown *client.DirtyRows, anyCode bool) string {
 		header = "TABLE\t"
 	}
 	if len(shown.Tables) > 1 {
-		tables := slices.SortedStableFunc(slices.Values(shown.Tables), func(a, b client.DirtyTable) int { return cmp.Compare(b.Dirty, a.Dirty) })
-		writeRows(&b, []string{"TABLE", "DIRTY"}, tables, shownTables, func(t client.DirtyTable) []string { return []string{t.Table, fmt.Sprint(t.Dirty)} }, jsonHasAll)
+		tables := slices.SortedStableFunc(slices.Values(shown.Tables), func(a, b dirtyrows.Table) int { return cmp.Compare(b.Dirty, a.Dirty) })
+		writeRows(&b, []string{"TABLE", "DIRTY"}, tables, shownTables, func(t dirtyrows.Table) []string { return []string{t.Table, fmt.Sprint(t.Dirty)} }, jsonHasAll)
 		b.WriteByte('\n')
 	}
-	hasPlaces := slices.ContainsFunc(shown.Rows, func(r client.DirtyRow) bool { return r.Place != "" })
+	hasPlaces := slices.ContainsFunc(shown.Rows, func(r dirty.Row) bool { return r.Place != "" })
 	lastTitles := "AS READ"
 	if hasPlaces {
 		lastTitles += "\tPLACE"
@@ -155,7 +157,7 @@ func dirtyTable(shown *client.DirtyRows, anyCode bool) string {
 }
 
 // asRead returns the original row on one line.
-func asRead(r *client.DirtyRow) string {
+func asRead(r *dirty.Row) string {
 	if r.Raw != "" {
 		return oneLine(r.Raw)
 	}
@@ -163,15 +165,15 @@ func asRead(r *client.DirtyRow) string {
 }
 
 // exportText says what an export wrote.
-func exportText(w *client.DirtyExport) string {
+func exportText(w *dirtyrows.Exported) string {
 	return fmt.Sprintf("%s in %s\n", phrase.Plural(int(w.Rows), "row"), w.File) + exportWarnings(w)
 }
 
 // exportWarnings names the rows that a .csv file cannot take, and its formulas.
-func exportWarnings(w *client.DirtyExport) (text string) {
+func exportWarnings(w *dirtyrows.Exported) (text string) {
 	if w.Missing() > 0 {
 		text += fmt.Sprintf("warning: the file is incomplete, and lacks %s: %s. Load such rows from the source; an export to a .jsonl file shows where they are\n",
-			phrase.Plural(int(w.Missing()), "dirty row"), strings.Join(w.WhyMissing(), "; "))
+			phrase.Plural(int(w.Missing()), "dirty row"), strings.Join(w.Gaps(), "; "))
 	}
 	if w.Formulas > 0 {
 		text += fmt.Sprintf("warning: spreadsheets execute values that begin with = + - @ or a tab as formulas; this file has %s of that kind: import its columns as text\n", phrase.Plural(int(w.Formulas), "value"))
@@ -180,12 +182,12 @@ func exportWarnings(w *client.DirtyExport) (text string) {
 }
 
 // replayText says what --replay wrote, and the next steps.
-func replayText(r *client.DirtyReplay) string {
+func replayText(r *dirtyrows.Replayed) string {
 	var b strings.Builder
 	if r.IsKept {
-		fmt.Fprintf(&b, "%s exists and was not changed\n%s", r.File, exportWarnings(r.DirtyExport))
+		fmt.Fprintf(&b, "%s exists and was not changed\n%s", r.File, exportWarnings(r.Exported))
 	} else {
-		b.WriteString(exportText(r.DirtyExport))
+		b.WriteString(exportText(r.Exported))
 	}
 	if r.IsUnfinished {
 		fmt.Fprintf(&b, "warning: run %s has not finished, and may refuse more rows. Finish it, and repeat this command before you load the file\n", r.RunID)

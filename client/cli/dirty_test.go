@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/dirtyrows"
 )
 
 // refusing is a run of five rows, of which two are refused on writing and one on reading, and whose state lies in state.
@@ -34,7 +34,7 @@ func TestDirtyShows(t *testing.T) {
 	weft(t, nil, "dirty", "r1", "--state-dir", state).want(t, 0, "3 dirty rows in r1", "note", "delimiter", `a\u0001b`, "300")
 	one := weft(t, nil, "dirty", "r1", "--state-dir", state, "--limit", "1")
 	one.want(t, 0, "... and 2 more")
-	var shown client.DirtyRows
+	var shown dirtyrows.Rows
 	some := weft(t, nil, "dirty", "r1", "--state-dir", state, "--code", "delimiter", "-o", "json")
 	if err := json.Unmarshal([]byte(some.stdout), &shown); err != nil || shown.Dirty != 3 || len(shown.Rows) != 2 || shown.Rows[0].Column != "note" {
 		t.Errorf("%v in\n%s%s", err, some.stdout, some.stderr)

@@ -6,12 +6,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/checks"
 	"github.com/weft-hadoop/weft/client/internal/doctor"
 )
 
 func newDoctorCommand(e *env) *cobra.Command {
-	var o client.DoctorOptions
+	var o checks.DoctorOptions
 	var trial doctor.Options
 	cmd := &cobra.Command{
 		Use:   "doctor",
@@ -44,7 +44,7 @@ hosts, names or secrets.`,
 				return e.tryTarget(cmd, trial)
 			}
 			o.Version = e.build().String()
-			report, err := e.client.Doctor(cmd.Context(), o)
+			report, err := checks.Doctor(cmd.Context(), e.client, o)
 			if err != nil {
 				return err
 			}

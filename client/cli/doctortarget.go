@@ -10,9 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/copyjob"
 	"github.com/weft-hadoop/weft/client/internal/doctor"
+	"github.com/weft-hadoop/weft/client/internal/targets"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
@@ -82,21 +83,21 @@ func (t *targetTrial) call(ctx context.Context, args []string) (code int, output
 }
 
 // buildCopy returns the copy of some tables; of all if tables is empty.
-func (t *targetTrial) buildCopy(ctx context.Context, source string, tables ...string) (*copyFlags, *client.Copy, error) {
-	f := &copyFlags{CopyOptions: client.CopyOptions{Source: source, Target: t.Target, Tables: tables, Writer: t.Writer, Format: t.Format}}
-	built, err := t.client.BuildCopy(ctx, f.CopyOptions)
+func (t *targetTrial) buildCopy(ctx context.Context, source string, tables ...string) (*copyFlags, *copyjob.Job, error) {
+	f := &copyFlags{Options: copyjob.Options{Source: source, Target: t.Target, Tables: tables, Writer: t.Writer, Format: t.Format}}
+	built, err := copyjob.Build(ctx, t.client, f.Options)
 	if err == nil {
 		return f, built, nil
 	}
 	f.Key = []string{"id"} // some targets need a key in each mode
-	if built, keyErr := t.client.BuildCopy(ctx, f.CopyOptions); keyErr == nil {
+	if built, keyErr := copyjob.Build(ctx, t.client, f.Options); keyErr == nil {
 		return f, built, nil
 	}
 	return nil, nil, err
 }
 
 func (t *targetTrial) reserve(ctx context.Context, source, table, mark string) (*doctor.Reservation, error) {
-	if _, _, err := t.buildCopy(ctx, source); errors.Is(err, client.ErrManyIntoOne) {
+	if _, _, err := t.buildCopy(ctx, source); errors.Is(err, copyjob.ErrManyIntoOne) {
 		problem := errcode.New(errcode.Usage, "--target", errors.New("it names one table or file"))
 		problem.Hint = "name a schema, a database or a folder, and end it with a slash. The trial creates its own tables there"
 		return nil, problem
@@ -114,7 +115,7 @@ func (t *targetTrial) reserve(ctx context.Context, source, table, mark string) (
 	if err != nil {
 		return nil, err
 	}
-	scratch, err := t.client.NewScratch(ctx, j, mark)
+	scratch, err := targets.NewScratch(ctx, t.client, j, mark)
 	if err != nil {
 		return nil, err
 	}

@@ -14,8 +14,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/connect"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -48,7 +50,7 @@ type env struct {
 
 	principal, keytab, proxyUser string // who acts on clusters with Kerberos
 
-	client *client.Client
+	client *operation.Env
 	mask   *secretmask.Masker // of all that is printed
 	// onLog is called with a log for libraries; it may be nil.
 	onLog func(*slog.Logger)
@@ -90,7 +92,7 @@ func (e *env) reportError(err error) int {
 		return code
 	}
 	retry := errcode.RetryOf(err)
-	public, isPublic := err.(*client.Error)
+	public, isPublic := err.(*apierror.Error)
 	if isPublic {
 		retry = public.Retry
 		err = public.Unwrap() // -v shows its chain
@@ -166,15 +168,15 @@ func (e *env) prepare(cmd *cobra.Command, _ []string) (err error) {
 	if options.StateDir != "" {
 		e.stateFlag = "--state-dir " + remedy.ShellWord(options.StateDir)
 	}
-	if e.client, err = client.New(options); err == nil {
-		e.client = e.client.WithClientTLS()
+	if e.client, err = operation.New(options); err == nil {
+		e.client = connect.WithClientTLS(e.client)
 	}
 	return err
 }
 
 // clientOptions are those that the flags and the environment give.
-func (e *env) clientOptions(cmd *cobra.Command) client.Options {
-	o := client.Options{Environ: e.environ, Defines: slices.Concat(e.defines, clusterDefines(cmd)), Principal: e.principal, Keytab: e.keytab, ProxyUser: e.proxyUser,
+func (e *env) clientOptions(cmd *cobra.Command) operation.Options {
+	o := operation.Options{Environ: e.environ, Defines: slices.Concat(e.defines, clusterDefines(cmd)), Principal: e.principal, Keytab: e.keytab, ProxyUser: e.proxyUser,
 		Plugins: e.Plugins, Printed: e.printed(), Notify: e.show, Log: e.verboseLog(), OnSecret: e.hide}
 	o.StateDir, _ = cmd.Flags().GetString("state-dir") // not every command has it
 	o.Program, _ = os.Executable()                     // only a submission needs it, and says so

@@ -6,7 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
@@ -37,7 +39,7 @@ func checkProgressMode(how string) error {
 }
 
 // startFlags are the flags of run and submit that select a new or existing run.
-type startFlags client.StartOptions
+type startFlags start.Options
 
 func (f *startFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
@@ -89,7 +91,7 @@ func (f *followFlags) addSubmitting(cmd *cobra.Command, noCheck *bool) {
 
 // findFlags are the flags that say where the folder of a run is.
 type findFlags struct {
-	client.FindOptions
+	runhandle.FindOptions
 	stateDir string
 	table    string // only if the command has --table
 }
@@ -106,7 +108,7 @@ func (f *findFlags) resolve(e *env, cmd *cobra.Command) error {
 	case f.stateDir != "" && onCluster:
 		return usage(cmd, errors.New("--cluster and --state-dir exclude each other"))
 	case f.stateDir != "":
-		f.Backend = client.Local
+		f.Backend = operation.Local
 	case onCluster:
 		f.Backend = e.client.Cluster()
 	}
@@ -114,11 +116,11 @@ func (f *findFlags) resolve(e *env, cmd *cobra.Command) error {
 }
 
 // find finds the run that an argument names.
-func (e *env) find(cmd *cobra.Command, id string, f *findFlags) (*client.Run, error) {
+func (e *env) find(cmd *cobra.Command, id string, f *findFlags) (*runhandle.Run, error) {
 	if err := f.resolve(e, cmd); err != nil {
 		return nil, err
 	}
-	run, err := e.client.Find(cmd.Context(), id, f.FindOptions)
+	run, err := runhandle.Find(cmd.Context(), e.client, id, f.FindOptions)
 	if err == nil && f.table != "" {
 		run = run.WithTable(f.table)
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/dataxweb"
+	"github.com/weft-hadoop/weft/client/internal/look"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
@@ -119,18 +119,18 @@ func namedZone(flag, name, meaning string) (*time.Location, error) {
 // queryOf returns a function that asks a database. It asks the user for the password only once.
 func (e *env) queryOf(location string) dataxweb.Query {
 	var secrets map[string]string
-	return func(ctx context.Context, sql string) (*client.Head, error) {
-		look, err := e.client.Look(ctx, client.LookOptions{Source: location, Query: sql})
+	return func(ctx context.Context, sql string) (*look.Head, error) {
+		source, err := look.New(ctx, e.client, look.Options{Source: location, Query: sql})
 		if err != nil {
 			return nil, err
 		}
 		if secrets == nil {
-			if secrets, err = e.askPasswords(ctx, look.Passwords); err != nil {
+			if secrets, err = e.askPasswords(ctx, source.Passwords); err != nil {
 				return nil, err
 			}
 		}
-		look.Secrets = secrets
-		return look.Head(ctx, dataxweb.PageRows)
+		source.Secrets = secrets
+		return source.Head(ctx, dataxweb.PageRows)
 	}
 }
 

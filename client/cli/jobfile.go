@@ -11,8 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/connect"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/conf"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
@@ -26,7 +27,7 @@ type jobFlags struct {
 	params      []string
 	dialect     string
 	plannedTime string
-	load        client.LoadOptions
+	load        jobload.Options
 	// hidesNotes is for a job that weft or a scheduler has written, whose notes do not concern the user's command.
 	hidesNotes bool
 }
@@ -59,10 +60,10 @@ func (f *jobFlags) addFileFlags(cmd *cobra.Command) {
 }
 
 // loadJob reads a job file ("-" is standard input) and prints its diagnostics on standard error.
-func (e *env) loadJob(cmd *cobra.Command, path string, f *jobFlags) (*client.Job, error) {
+func (e *env) loadJob(cmd *cobra.Command, path string, f *jobFlags) (*jobload.Job, error) {
 	j, err := e.readJob(cmd, path, f)
 	if err == nil {
-		e.printDiagnostics(slices.DeleteFunc(slices.Clone(j.Diagnostics), func(d client.Diagnostic) bool { return f.hidesNotes && d.Severity == plugins.Note }))
+		e.printDiagnostics(slices.DeleteFunc(slices.Clone(j.Diagnostics), func(d diag.Diagnostic) bool { return f.hidesNotes && d.Severity == plugins.Note }))
 	}
 	return j, err
 }
@@ -71,7 +72,7 @@ func (e *env) loadJob(cmd *cobra.Command, path string, f *jobFlags) (*client.Job
 const quickstart = "quickstart"
 
 // readJob is loadJob without the printing.
-func (e *env) readJob(cmd *cobra.Command, path string, f *jobFlags) (j *client.Job, err error) {
+func (e *env) readJob(cmd *cobra.Command, path string, f *jobFlags) (j *jobload.Job, err error) {
 	o := f.load
 	for name, value := range map[string]string{"from": o.From, "until": o.Until} {
 		if value == "" && cmd.Flags().Changed(name) { // an unset variable of a script
@@ -101,13 +102,13 @@ func (e *env) readJob(cmd *cobra.Command, path string, f *jobFlags) (j *client.J
 			return nil, errcode.New(diag.CodeUnreadable, "read standard input", err)
 		}
 	}
-	j, err = e.client.Load(name, o)
+	j, err = jobload.Load(e.client, name, o)
 	if mistakes, ok := errors.AsType[*backend.DiagnosticsError](err); ok {
 		mistakes.What = path
 	} else if err != nil {
 		return nil, usage(cmd, errors.Unwrap(err))
 	} else {
-		j = e.client.WithClientPasswords(cmd.Context(), j)
+		j = connect.WithClientPasswords(cmd.Context(), e.client, j)
 	}
 	return j, err
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 )
 
 // checkGrace is how long kill waits for a run that is unknown, but may just be being submitted.
@@ -13,7 +13,7 @@ const checkGrace = 5 * time.Second
 
 func newKillCommand(e *env) *cobra.Command {
 	var reason string
-	where := findFlags{FindOptions: client.FindOptions{ClusterFirst: true, OrJob: true, ActiveFirst: true, Wait: checkGrace}}
+	where := findFlags{FindOptions: runhandle.FindOptions{ClusterFirst: true, OrJob: true, ActiveFirst: true, Wait: checkGrace}}
 	cmd := &cobra.Command{
 		Use:   "kill RUN|APPLICATION|JOB",
 		Short: "Kill a run and wait for its end",

@@ -9,7 +9,9 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/backend/kubernetes"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/start"
 )
 
 // clusterFlag is the flag that replaces the site setting of the same name.
@@ -47,14 +49,14 @@ The command connects to nothing. An administrator of the namespace applies its o
 		GroupID: groupRun,
 		Args:    args(cobra.NoArgs),
 		RunE: func(*cobra.Command, []string) error {
-			return e.printObjects(e.client.Roles())
+			return e.printObjects(kubernetes.Roles(e.client.Config.Site.Kubernetes))
 		},
 	}
 }
 
 // printDryRun prints the objects that weft submit would create.
 func (e *env) printDryRun(cmd *cobra.Command, path string, f *runFlags) error {
-	if e.client.Cluster() != client.Kubernetes {
+	if e.client.Cluster() != operation.Kubernetes {
 		return usage(cmd, errors.New("--dry-run prints objects of Kubernetes: add --cluster kubernetes, or use weft plan"))
 	}
 	if err := f.start.check(cmd); err != nil {
@@ -64,7 +66,7 @@ func (e *env) printDryRun(cmd *cobra.Command, path string, f *runFlags) error {
 	if err != nil {
 		return err
 	}
-	objects, err := e.client.Objects(j, f.start.RunID)
+	objects, err := start.KubernetesObjects(e.client, j, f.start.RunID)
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -115,10 +115,10 @@ func unaskedText(list []job.Lack) string {
 }
 
 // lackPrinter returns a function that prints what the target of a repeated run lacks: all at first, and then the changes.
-func (e *env) lackPrinter(how string) func(client.Progress) {
-	var printed client.Progress
+func (e *env) lackPrinter(how string) func(tracker.Snapshot) {
+	var printed tracker.Snapshot
 	var hasSaved bool
-	return func(p client.Progress) {
+	return func(p tracker.Snapshot) {
 		if p.Rounds == nil || p.Rounds.LastSuccess.IsZero() && p.Lacks == nil {
 			return
 		}
@@ -135,7 +135,7 @@ func (e *env) lackPrinter(how string) func(client.Progress) {
 }
 
 // lackNews says how the target has changed between two moments; "" if it has not.
-func lackNews(before, now client.Progress) string {
+func lackNews(before, now tracker.Snapshot) string {
 	var b strings.Builder
 	hadChecks := job.Lack{Kind: "checks", Count: len(before.Checks), Names: before.Checks}
 	hasChecks := job.Lack{Kind: "checks", Count: len(now.Checks), Names: now.Checks}

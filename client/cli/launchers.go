@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/client/internal/launcher"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -163,7 +163,7 @@ func (e *env) launch(cmd *cobra.Command, call *launcher.Call, f *launcherFlags) 
 	if call.Cluster != "" || cmd.Flags().Changed(clusterFlag) {
 		f.start.Backend = e.client.Cluster()
 	}
-	f.job = jobFlags{dialect: string(call.Dialect), hidesNotes: true, load: client.LoadOptions{Name: call.JobName(), Params: call.Params,
+	f.job = jobFlags{dialect: string(call.Dialect), hidesNotes: true, load: jobload.Options{Name: call.JobName(), Params: call.Params,
 		MayPoll: call.Dialect == plugins.DialectFlinkX, Argument: job.ShellWord(call.File) + " --dialect " + string(call.Dialect)}}
 	f.start.AsOldTool = true
 	f.start.TaskID = call.TaskID()

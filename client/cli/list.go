@@ -9,7 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // listFlags are the flags of `weft list`.
@@ -33,11 +36,11 @@ you have their run folder. On Kubernetes it lists one namespace, which QUEUE sho
 		GroupID: groupRun,
 		Args:    args(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			o := client.ListOptions{States: f.wanted(), User: f.user}
+			o := runhandle.ListOptions{States: f.wanted(), User: f.user}
 			if f.stateDir != "" {
-				o.Backend = client.Local
+				o.Backend = operation.Local
 			}
-			rows, err := e.client.List(cmd.Context(), o)
+			rows, err := runhandle.List(cmd.Context(), e.client, o)
 			if err != nil {
 				return err
 			}
@@ -57,17 +60,17 @@ you have their run folder. On Kubernetes it lists one namespace, which QUEUE sho
 }
 
 // wanted returns the states to list; nil for those of active runs.
-func (f *listFlags) wanted() (states []client.State) {
+func (f *listFlags) wanted() (states []job.State) {
 	if len(f.states) == 0 && f.all {
-		return []client.State{client.Accepted, client.Running, client.Succeeded, client.Failed, client.Killed}
+		return []job.State{job.StateAccepted, job.StateRunning, job.StateSucceeded, job.StateFailed, job.StateKilled}
 	}
 	for _, word := range f.states {
-		states = append(states, client.State(strings.ToUpper(strings.TrimSpace(word))))
+		states = append(states, job.State(strings.ToUpper(strings.TrimSpace(word))))
 	}
 	return states
 }
 
-func listText(rows []client.Summary) string {
+func listText(rows []backend.Summary) string {
 	var b strings.Builder
 	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "RUN\tJOB\tSTATE\tPROGRESS\tSTARTED\tELAPSED\tQUEUE\tUSER\tAPPLICATION")

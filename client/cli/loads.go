@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/targets"
 	"github.com/weft-hadoop/weft/internal/ledger"
 )
 
@@ -36,9 +36,9 @@ Give the job file, or SOURCE and TARGET as for weft copy.`,
 			if err != nil {
 				return err
 			}
-			loads, answers := []client.Load{}, []client.GivenAnswer{}
+			loads, answers := []targets.Load{}, []targets.GivenAnswer{}
 			for _, j := range jobs {
-				found, given, err := e.client.LoadsAndAnswers(cmd.Context(), on, j)
+				found, given, err := targets.LoadsAndAnswers(cmd.Context(), e.client, on, j)
 				if err != nil {
 					return err
 				}
@@ -59,7 +59,7 @@ Give the job file, or SOURCE and TARGET as for weft copy.`,
 	return cmd
 }
 
-func loadsText(loads []client.Load) string {
+func loadsText(loads []targets.Load) string {
 	if len(loads) == 0 {
 		return "no load of this target is recorded\n"
 	}
@@ -81,7 +81,7 @@ func loadsText(loads []client.Load) string {
 	return alignedText(withoutEmptyColumns(rows))
 }
 
-func answersText(answers []client.GivenAnswer) string {
+func answersText(answers []targets.GivenAnswer) string {
 	if len(answers) == 0 {
 		return ""
 	}

@@ -6,13 +6,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/runlog"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 func newLogsCommand(e *env) *cobra.Command {
-	var o client.LogOptions
-	where := findFlags{FindOptions: client.FindOptions{OrJob: true, ClusterFirst: true}}
+	var o runlog.Options
+	where := findFlags{FindOptions: runhandle.FindOptions{OrJob: true, ClusterFirst: true}}
 	cmd := &cobra.Command{
 		Use:   "logs RUN|APPLICATION|JOB",
 		Short: "Print the logs of a run's containers",
@@ -38,7 +39,7 @@ are masked if you may read its run folder.`,
 			if err != nil {
 				return err
 			}
-			return run.Logs(cmd.Context(), controlEscaper{w: e.rows, tabs: true}, o)
+			return runlog.Write(cmd.Context(), run, controlEscaper{w: e.rows, tabs: true}, o)
 		},
 	}
 	flags := cmd.Flags()

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/look"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -15,7 +15,7 @@ import (
 
 // lookFlags are the flags that weft ls, weft describe and weft head share.
 type lookFlags struct {
-	client.LookOptions
+	look.Options
 	params []string
 	// location is the argument as the user has written it.
 	location string
@@ -27,7 +27,7 @@ A location is a source of weft copy: a URL, a local path, or the name of a conne
 with a path after it. The command changes nothing, and starts no run.`
 
 // complete gives one of these commands its argument, its flags and its action.
-func (f *lookFlags) complete(e *env, cmd *cobra.Command, show func(context.Context, *client.Look) error) *cobra.Command {
+func (f *lookFlags) complete(e *env, cmd *cobra.Command, show func(context.Context, *look.Look) error) *cobra.Command {
 	cmd.GroupID, cmd.Args, cmd.Long = groupLook, oneArg("location"), cmd.Long+lookHelp
 	cmd.ValidArgsFunction = e.completeConnections(1, cobra.ShellCompDirectiveDefault)
 	cmd.Flags().StringArrayVar(&f.Reader, "reader", nil, "any setting of the reader, as `KEY=VALUE`; see weft plugins show")
@@ -47,14 +47,14 @@ func (f *lookFlags) complete(e *env, cmd *cobra.Command, show func(context.Conte
 		if f.Source, err = e.readPipe(ctx, list[0]); err != nil {
 			return err
 		}
-		look, err := e.client.Look(ctx, f.LookOptions)
+		source, err := look.New(ctx, e.client, f.Options)
 		if err != nil {
 			return err
 		}
-		if look.Secrets, err = e.askPasswords(ctx, look.Passwords); err != nil {
+		if source.Secrets, err = e.askPasswords(ctx, source.Passwords); err != nil {
 			return err
 		}
-		return show(ctx, look)
+		return show(ctx, source)
 	}
 	return cmd
 }
@@ -65,8 +65,8 @@ func (f *lookFlags) addTableFlags(cmd *cobra.Command) {
 }
 
 // showLoadCommand prints the command that loads a file as it was shown. It uses standard error, because scripts read the rest.
-func (f *lookFlags) showLoadCommand(e *env, look *client.Look, flags []string) {
-	if !look.IsFile() || e.output != "text" || len(flags) == 0 && !isTerminal(e.stderr) {
+func (f *lookFlags) showLoadCommand(e *env, source *look.Look, flags []string) {
+	if !source.IsFile() || e.output != "text" || len(flags) == 0 && !isTerminal(e.stderr) {
 		return
 	}
 	words := append([]string{"weft copy", job.ShellWord(f.location), "sqlite:data.db/data"}, flags...)
@@ -93,8 +93,8 @@ func newLsCommand(e *env) *cobra.Command {
 		Example:    "  weft ls mysql://etl@db1/shop\n  weft ls dwh/sales/\n  weft ls 's3://exports/orders/*.csv'\n  weft ls shop.db",
 		SuggestFor: []string{"tables", "dir"},
 	}
-	return new(lookFlags).complete(e, cmd, func(ctx context.Context, look *client.Look) error {
-		entries, err := look.List(ctx)
+	return new(lookFlags).complete(e, cmd, func(ctx context.Context, source *look.Look) error {
+		entries, err := source.List(ctx)
 		if err != nil {
 			return err
 		}
@@ -112,12 +112,12 @@ func newDescribeCommand(e *env) *cobra.Command {
 		SuggestFor: []string{"columns", "inspect"},
 	}
 	f.addTableFlags(cmd)
-	return f.complete(e, cmd, func(ctx context.Context, look *client.Look) error {
-		d, err := look.Describe(ctx)
+	return f.complete(e, cmd, func(ctx context.Context, source *look.Look) error {
+		d, err := source.Describe(ctx)
 		if err != nil {
 			return err
 		}
-		defer f.showLoadCommand(e, look, d.LoadFlags)
+		defer f.showLoadCommand(e, source, d.LoadFlags)
 		return e.print("columns", d, func() string { return descriptionText(d) })
 	})
 }
@@ -138,16 +138,16 @@ func newHeadCommand(e *env) *cobra.Command {
 	addColumnFlags(cmd.Flags(), &f.Keep, &f.Rename)
 	cmd.Flags().BoolVar(&isFull, "full", false, "do not shorten long values")
 	f.addTableFlags(cmd)
-	return f.complete(e, cmd, func(ctx context.Context, look *client.Look) error {
-		h, err := look.Head(ctx, rows)
+	return f.complete(e, cmd, func(ctx context.Context, source *look.Look) error {
+		h, err := source.Head(ctx, rows)
 		if err != nil {
-			if look.IsFile() && e.output == "text" && errcode.ReportOf(err).Code != errcode.Usage {
+			if source.IsFile() && e.output == "text" && errcode.ReportOf(err).Code != errcode.Usage {
 				e.say(firstLinesText(f.Source))
 			}
 			return err
 		}
 		e.warnOfRemarks(h.Remarks)
-		defer f.showLoadCommand(e, look, h.LoadFlags)
+		defer f.showLoadCommand(e, source, h.LoadFlags)
 		return e.print("rows", h, func() string { return e.headText(h, isFull) })
 	})
 }

@@ -8,13 +8,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/look"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-func entriesText(entries []client.Entry) string {
+func entriesText(entries []look.Entry) string {
 	if len(entries) == 0 {
 		return "no tables or files\n"
 	}
@@ -35,7 +36,7 @@ func entriesText(entries []client.Entry) string {
 	return alignedText(withoutEmptyColumns(rows)) + note
 }
 
-func descriptionText(d *client.Description) string {
+func descriptionText(d *look.Description) string {
 	rows := [][]string{{"COLUMN", "TYPE", "NULL", "KEY", "COMMENT"}}
 	for _, c := range d.Columns {
 		row := []string{oneLine(c.Name), oneLine(typeText(c)), "no", "", oneLine(d.Comments[c.Name])}
@@ -60,7 +61,7 @@ func descriptionText(d *client.Description) string {
 const shownValueWidth = 40
 
 // headText shows rows as a table. If the terminal is too narrow for that, it shows each value on its own line.
-func (e *env) headText(h *client.Head, isFull bool) string {
+func (e *env) headText(h *look.Head, isFull bool) string {
 	rows := [][]string{nil}
 	for _, c := range h.Columns {
 		rows[0] = append(rows[0], oneLine(c.Name))
@@ -108,7 +109,7 @@ func recordsText(names []string, rows [][]string) string {
 }
 
 // warnOfRemarks prints the remarks that are warnings on standard error.
-func (e *env) warnOfRemarks(list []client.Remark) {
+func (e *env) warnOfRemarks(list []operation.Remark) {
 	for _, r := range list {
 		if r.Grade == plugins.Warn.String() {
 			e.warn(job.Warning{Subject: "source", Message: r.Text, Hint: r.Hint})

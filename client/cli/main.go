@@ -1,7 +1,7 @@
 // Package cli is the command line of weft. [Main] is the whole program, and a program in another module can
 // call it with plugins of its own.
 //
-// The commands parse flags, print and handle signals. The package client does the work. root.go lists the
+// The commands parse flags, print and handle signals. The packages in client/internal do the work. root.go lists the
 // commands, and each has its own file. A command returns its error, and env.main prints it as text or JSON. A
 // command that has already printed everything returns reportedExit(code).
 //

@@ -9,7 +9,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/copyjob"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/targets"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -57,7 +59,7 @@ func newGuardCommand(e *env, verb, short string, isAllowed *bool) *cobra.Command
 			if err != nil {
 				return err
 			}
-			if isAllowed != nil && f.Tables == nil && jobs[0].HasTables() {
+			if isAllowed != nil && f.Tables == nil && jobs[0].Spec.HasTables() {
 				return usage(cmd, errors.New("the job has many tables: --table NAME selects one, and --table '*' all"))
 			}
 			return e.changeGuards(cmd, jobs, isAllowed)
@@ -76,20 +78,20 @@ func newGuardCommand(e *env, verb, short string, isAllowed *bool) *cobra.Command
 }
 
 // loadSyncJobs returns the job of the arguments. A job file is returned once for each --table.
-func (e *env) loadSyncJobs(cmd *cobra.Command, f *copyFlags, list []string) (jobs []*client.Job, err error) {
+func (e *env) loadSyncJobs(cmd *cobra.Command, f *copyFlags, list []string) (jobs []*jobload.Job, err error) {
 	f.Mode = plugins.LoadSync
 	return e.loadJobsOfTarget(cmd, f, list)
 }
 
 // loadJobsOfTarget takes a job file, or a source and a target. For a file it returns one job for each --table.
-func (e *env) loadJobsOfTarget(cmd *cobra.Command, f *copyFlags, list []string) (jobs []*client.Job, err error) {
+func (e *env) loadJobsOfTarget(cmd *cobra.Command, f *copyFlags, list []string) (jobs []*jobload.Job, err error) {
 	if err := f.parse(cmd, e.output); err != nil {
 		return nil, usage(cmd, err)
 	}
 	if len(list) == 2 {
 		f.Source, f.Target = list[0], list[1]
 		j, err := e.buildJobOfTarget(cmd, f)
-		return []*client.Job{j}, err
+		return []*jobload.Job{j}, err
 	}
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
 		if flag.Name != "table" && slices.Contains(targetFlags, flag.Name) {
@@ -101,7 +103,7 @@ func (e *env) loadJobsOfTarget(cmd *cobra.Command, f *copyFlags, list []string) 
 	}
 	j, err := e.loadJob(cmd, list[0], &f.job)
 	if err != nil || f.Tables == nil {
-		return []*client.Job{j}, err
+		return []*jobload.Job{j}, err
 	}
 	for _, table := range f.Tables {
 		jobs = append(jobs, j.WithTable(table))
@@ -109,8 +111,8 @@ func (e *env) loadJobsOfTarget(cmd *cobra.Command, f *copyFlags, list []string) 
 	return jobs, nil
 }
 
-func (e *env) buildJobOfTarget(cmd *cobra.Command, f *copyFlags) (*client.Job, error) {
-	built, err := e.client.BuildCopy(cmd.Context(), f.CopyOptions)
+func (e *env) buildJobOfTarget(cmd *cobra.Command, f *copyFlags) (*jobload.Job, error) {
+	built, err := copyjob.Build(cmd.Context(), e.client, f.Options)
 	if err != nil {
 		return nil, err
 	}
@@ -122,14 +124,14 @@ func (e *env) buildJobOfTarget(cmd *cobra.Command, f *copyFlags) (*client.Job, e
 }
 
 // changeGuards looks up all selections before it changes any, so that a mistyped name changes nothing.
-func (e *env) changeGuards(cmd *cobra.Command, jobs []*client.Job, isAllowed *bool) error {
-	found := make([][]client.MassDeleteGuard, len(jobs))
+func (e *env) changeGuards(cmd *cobra.Command, jobs []*jobload.Job, isAllowed *bool) error {
+	found := make([][]targets.MassDeleteGuard, len(jobs))
 	var err error
 	for i := 0; i < len(jobs) && err == nil && (isAllowed == nil || len(jobs) > 1); i++ {
-		found[i], err = e.client.MassDeleteGuards(cmd.Context(), jobs[i])
+		found[i], err = targets.MassDeleteGuards(cmd.Context(), e.client, jobs[i])
 	}
 	for i := 0; i < len(jobs) && err == nil && isAllowed != nil; i++ {
-		found[i], err = e.client.AllowMassDeletes(cmd.Context(), jobs[i], *isAllowed)
+		found[i], err = targets.AllowMassDeletes(cmd.Context(), e.client, jobs[i], *isAllowed)
 	}
 	if err != nil {
 		return err
@@ -138,9 +140,9 @@ func (e *env) changeGuards(cmd *cobra.Command, jobs []*client.Job, isAllowed *bo
 	return e.print("tables", map[string]any{"tables": guards}, func() string { return guardsText(guards) })
 }
 
-func guardsText(guards []client.MassDeleteGuard) string {
+func guardsText(guards []targets.MassDeleteGuard) string {
 	var b strings.Builder
-	writeRows(&b, []string{"TABLE", "TARGET", "MASS DELETES"}, guards, 0, func(g client.MassDeleteGuard) []string {
+	writeRows(&b, []string{"TABLE", "TARGET", "MASS DELETES"}, guards, 0, func(g targets.MassDeleteGuard) []string {
 		state := "refused"
 		switch {
 		case g.IsAllowed:

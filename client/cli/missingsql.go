@@ -8,7 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/targets"
 	"github.com/weft-hadoop/weft/internal/migrate/catalogues"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
@@ -22,8 +23,8 @@ func addMissingSQLFlag(cmd *cobra.Command, path *string) {
 
 // saveMissingSQL writes what the target of a job lacks into a file. A failure is only a warning, because the rows have
 // arrived, and a scheduler would repeat a command that fails.
-func (e *env) saveMissingSQL(ctx context.Context, j *client.Job, path string) {
-	items, err := e.client.Missing(ctx, j)
+func (e *env) saveMissingSQL(ctx context.Context, j *jobload.Job, path string) {
+	items, err := targets.Missing(ctx, e.client, j)
 	if err == nil {
 		err = writeMissingSQL(path, items)
 	}
@@ -36,7 +37,7 @@ func (e *env) saveMissingSQL(ctx context.Context, j *client.Job, path string) {
 }
 
 // writeMissingSQL writes the file of SQL. It replaces only one that weft has written, and that nobody has edited.
-func writeMissingSQL(path string, items []client.MissingItem) error {
+func writeMissingSQL(path string, items []catalogues.Item) error {
 	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
 		old, err := os.ReadFile(path)
 		if err != nil {

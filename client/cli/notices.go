@@ -8,7 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/notices"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
@@ -16,7 +17,7 @@ const noReceivers = `neither a site file nor a job has "notices"; see docs/guide
 
 func newNoticesCommand(e *env) *cobra.Command {
 	var f jobFlags
-	withJob := func(do func(*cobra.Command, *client.Job) error) func(*cobra.Command, []string) error {
+	withJob := func(do func(*cobra.Command, *jobload.Job) error) func(*cobra.Command, []string) error {
 		return func(cmd *cobra.Command, list []string) error {
 			if len(list) == 0 {
 				return do(cmd, nil)
@@ -36,8 +37,8 @@ source. This command lists the receivers of the site files, and those of a job.`
 		Example: "  weft notices\n  weft notices test orders.json",
 		GroupID: groupJob,
 		Args:    args(cobra.MaximumNArgs(1)),
-		RunE: withJob(func(_ *cobra.Command, j *client.Job) error {
-			list := e.client.NoticeReceivers(j)
+		RunE: withJob(func(_ *cobra.Command, j *jobload.Job) error {
+			list := notices.Receivers(e.client, j)
 			return e.print("receivers", map[string]any{"receivers": list}, func() string { return receiversText(list) })
 		}),
 	}
@@ -49,8 +50,8 @@ source. This command lists the receivers of the site files, and those of a job.`
 	return cmd
 }
 
-func (e *env) testNotices(cmd *cobra.Command, j *client.Job) error {
-	list, code := e.client.TestNotices(cmd.Context(), j), errcode.ExitOK
+func (e *env) testNotices(cmd *cobra.Command, j *jobload.Job) error {
+	list, code := notices.Test(cmd.Context(), e.client, j), errcode.ExitOK
 	if len(list) == 0 {
 		return usage(cmd, errors.New(noReceivers))
 	}
@@ -66,7 +67,7 @@ func (e *env) testNotices(cmd *cobra.Command, j *client.Job) error {
 	return exitWith(code, e.print("receivers", map[string]any{"receivers": list}, b.String))
 }
 
-func receiversText(list []client.NoticeReceiver) string {
+func receiversText(list []notices.Receiver) string {
 	if len(list) == 0 {
 		return noReceivers + "\n"
 	}

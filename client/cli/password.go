@@ -9,13 +9,16 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/connect"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // askPasswords asks for the passwords that the environment and the files of psql and mysql lack, and returns them by their variables.
-func (e *env) askPasswords(ctx context.Context, list []client.Password) (map[string]string, error) {
+func (e *env) askPasswords(ctx context.Context, list []connect.Password) (map[string]string, error) {
 	for _, p := range list {
 		if p.Err != nil {
 			return nil, p.Err
@@ -27,7 +30,7 @@ func (e *env) askPasswords(ctx context.Context, list []client.Password) (map[str
 		if p.IsSet {
 			continue
 		}
-		if typed[p.Variable] = e.client.ClientPassword(p); typed[p.Variable] != "" {
+		if typed[p.Variable] = connect.ClientPassword(e.client, p.Account); typed[p.Variable] != "" {
 			e.hide(typed[p.Variable])
 			continue
 		}
@@ -48,7 +51,7 @@ func (e *env) askPasswords(ctx context.Context, list []client.Password) (map[str
 }
 
 // resumeWithNewPasswords takes the passwords from the environment and the job's references, or else from the terminal.
-func (e *env) resumeWithNewPasswords(ctx context.Context, run *client.Run, o client.ResumeOptions) (*client.Run, error) {
+func (e *env) resumeWithNewPasswords(ctx context.Context, run *runhandle.Run, o start.ResumeOptions) (*runhandle.Run, error) {
 	for _, entry := range e.environ {
 		switch name, value, _ := strings.Cut(entry, "="); name {
 		case "WEFT_SOURCE_PASSWORD":
@@ -57,8 +60,8 @@ func (e *env) resumeWithNewPasswords(ctx context.Context, run *client.Run, o cli
 			o.TargetPassword = value
 		}
 	}
-	resumed, err := run.Resume(ctx, o)
-	problem, hasFailed := errors.AsType[*client.Error](err)
+	resumed, err := start.Resume(ctx, run, o)
+	problem, hasFailed := errors.AsType[*apierror.Error](err)
 	terminal, ok := e.stdin.(*os.File)
 	if !hasFailed || problem.Code != diag.CodeSecretRef || !ok || !term.IsTerminal(int(terminal.Fd())) {
 		return resumed, err
@@ -69,7 +72,7 @@ func (e *env) resumeWithNewPasswords(ctx context.Context, run *client.Run, o cli
 	if o.TargetPassword, err = e.askPassword(ctx, terminal, "the target (Enter keeps it)"); err != nil {
 		return nil, err
 	}
-	return run.Resume(ctx, o)
+	return start.Resume(ctx, run, o)
 }
 
 // askPassword reads a line without echo. After a signal it restores the echo.

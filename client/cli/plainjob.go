@@ -10,7 +10,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/route"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/pick"
@@ -31,7 +32,7 @@ func (j plainJob) rerunLine() string { return pick.If(j.rerun == "", "", j.rerun
 const plainJobTimeout = 5 * time.Second
 
 // describeJob reads the job from the folder of a run. It says nothing if that folder cannot be read.
-func (e *env) describeJob(ctx context.Context, run *client.Run, r *job.Result) plainJob {
+func (e *env) describeJob(ctx context.Context, run *runhandle.Run, r *job.Result) plainJob {
 	if run == nil {
 		return plainJob{}
 	}
@@ -49,18 +50,17 @@ func (e *env) describeJob(ctx context.Context, run *client.Run, r *job.Result) p
 	if err != nil {
 		return j
 	}
-	spec := (*job.Spec)(masked)
-	facts := jobledger.Options{Spec: spec, Registry: registry, Run: "check"}.Reruns()
-	j.rerun = rerunSentence(spec, facts, r)
+	facts := jobledger.Options{Spec: masked, Registry: registry, Run: "check"}.Reruns()
+	j.rerun = rerunSentence(masked, facts, r)
 	return j
 }
 
 // sourceText names a source without its login, as in db1/shop/orders.
-func sourceText(masked *client.Spec) string {
-	if (*job.Spec)(masked).ReadsPipe() {
+func sourceText(masked *job.Spec) string {
+	if masked.ReadsPipe() {
 		return "a pipe"
 	}
-	source, _ := masked.Endpoints()
+	source, _ := route.Endpoints(masked)
 	parts := slices.DeleteFunc([]string{source.Host, source.Database, source.ShownObject()}, func(part string) bool { return part == "" })
 	for i := 1; i < len(parts); i++ {
 		parts[i] = strings.TrimPrefix(parts[i], "/")

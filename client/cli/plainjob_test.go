@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -90,7 +89,7 @@ func TestSourceOfSummaryHasNoLogin(t *testing.T) {
 		`{"path": "/tmp/` + job.InputFolderPrefix + `1/stdin.csv"}`:             "a pipe",
 		`{}`: "the reader any",
 	} {
-		if got := sourceText(&client.Spec{Reader: job.Side{Plugin: "any", Config: []byte(config)}}); got != want {
+		if got := sourceText(&job.Spec{Reader: job.Side{Plugin: "any", Config: []byte(config)}}); got != want {
 			t.Errorf("%s: got %q, want %q", config, got, want)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/timeline"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
@@ -129,7 +129,7 @@ func withCommas(n int64) string {
 }
 
 // plainProgressLine is progressLine for a terminal.
-func plainProgressLine(s client.Progress) string {
+func plainProgressLine(s tracker.Snapshot) string {
 	if s.State == string(job.StateAccepted) || isBetweenRounds(s) || s.Stream != nil && !s.Stream.AsOf.IsZero() {
 		return progressLine(s) // it is plain already
 	}

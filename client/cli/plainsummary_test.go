@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/timeline"
 	"github.com/weft-hadoop/weft/plugins"
@@ -71,7 +71,7 @@ func TestPlainSummaryKeepsWhatIsSpecial(t *testing.T) {
 }
 
 func TestPlainProgressLine(t *testing.T) {
-	s := client.Progress{State: "RUNNING", Phase: "moving", Percent: 65.5, Splits: 4, SplitsRunning: 4, RowsPerSecond: 49_900, ETASeconds: 3, LimitedBy: timeline.Target}
+	s := tracker.Snapshot{State: "RUNNING", Phase: "moving", Percent: 65.5, Splits: 4, SplitsRunning: 4, RowsPerSecond: 49_900, ETASeconds: 3, LimitedBy: timeline.Target}
 	s.RowsRead = 262_000
 	if got, want := plainProgressLine(s), "RUNNING 65.5%  262,000 rows  49.9k rows/s  3s left  limited by the target"; got != want {
 		t.Errorf("got %q, want %q", got, want)
@@ -109,7 +109,7 @@ func TestSentenceNamesNoLogin(t *testing.T) {
 		`{"url": "mysql://db1/shop", "customSql": "SELECT 'private'"}`:                  "db1/shop",
 		`{"path": "https://etl:sesame@files/a.csv?token=sesame"}`:                       "files/a.csv",
 	} {
-		if got := sourceText(&client.Spec{Reader: job.Side{Plugin: "any", Config: []byte(config)}}); got != want {
+		if got := sourceText(&job.Spec{Reader: job.Side{Plugin: "any", Config: []byte(config)}}); got != want {
 			t.Errorf("%s is named %q, want %q", config, got, want)
 		}
 	}

@@ -10,7 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/planning"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
@@ -20,9 +21,8 @@ func newPlanCommand(e *env) *cobra.Command {
 	var flags jobFlags
 	var table string
 	cmd := &cobra.Command{
-		Use:     "plan JOB",
-		Aliases: []string{"explain"},
-		Short:   "Show what a job would do, without running it",
+		Use:   "plan JOB",
+		Short: "Show what a job would do, without running it",
 		Long: `Asks the source and the target, and shows what the job would do: splits with their
 SQL, columns with their types on both sides, the files that appear and those that are
 replaced, containers and memory, and the settings with secrets masked. It changes
@@ -52,7 +52,7 @@ func (e *env) plan(cmd *cobra.Command, path string, flags *jobFlags, table strin
 	if err != nil {
 		return err
 	}
-	p, err := e.client.Plan(cmd.Context(), j.WithTable(table))
+	p, err := planning.Make(cmd.Context(), e.client, j.WithTable(table))
 	if err != nil {
 		return err
 	}
@@ -60,7 +60,7 @@ func (e *env) plan(cmd *cobra.Command, path string, flags *jobFlags, table strin
 }
 
 // shownPlan is a plan with its form for people.
-type shownPlan client.Plan
+type shownPlan planning.Plan
 
 // indentJSON returns indented JSON.
 func indentJSON(raw json.RawMessage) string {
@@ -196,7 +196,7 @@ func (p *shownPlan) printSplits(b *strings.Builder) {
 	}
 }
 
-func printFindings(b *strings.Builder, title string, list []client.Remark) {
+func printFindings(b *strings.Builder, title string, list []operation.Remark) {
 	if len(list) > 0 && title != "" {
 		fmt.Fprintf(b, "\n%s:\n", title)
 	}

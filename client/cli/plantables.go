@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/planning"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -39,7 +39,7 @@ func (p *shownPlan) printTables(b *strings.Builder) {
 		fmt.Fprintf(b, "; %d cannot be moved", failed)
 	}
 	b.WriteString(":\n")
-	tables := slices.SortedStableFunc(slices.Values(p.Tables), func(a, b client.TablePlan) int {
+	tables := slices.SortedStableFunc(slices.Values(p.Tables), func(a, b planning.TablePlan) int {
 		return cmp.Or(min(b.ExitCode, 1)-min(a.ExitCode, 1), cmp.Compare(b.Rows, a.Rows))
 	})
 	const shownPlans = 50
@@ -50,7 +50,7 @@ func (p *shownPlan) printTables(b *strings.Builder) {
 	}
 }
 
-func plannedCells(t client.TablePlan) []string {
+func plannedCells(t planning.TablePlan) []string {
 	var source, rows, increment, problem string
 	if len(t.Sources) > 0 {
 		source = t.Sources[0]

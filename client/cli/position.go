@@ -14,8 +14,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/position"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
@@ -53,7 +55,7 @@ In a job with many tables each table has its own position. set and reset then ne
 			return e.listPositions(cmd.Context(), on, names, f.table)
 		}}
 	addTableFlag(list, &f.table)
-	onJob := func(use, short, example string, do func(context.Context, client.Backend, *client.Job) error) *cobra.Command {
+	onJob := func(use, short, example string, do func(context.Context, operation.Backend, *jobload.Job) error) *cobra.Command {
 		sub := &cobra.Command{Use: use, Short: short, Example: "  weft position " + example, Args: oneArg(jobName), RunE: func(cmd *cobra.Command, list []string) error {
 			if cmd.Name() == "set" && f.at == "" {
 				return usage(cmd, errors.New("--at names the value after which the next run starts"))
@@ -72,7 +74,7 @@ In a job with many tables each table has its own position. set and reset then ne
 		addTableFlag(sub, &f.table)
 		return sub
 	}
-	move := func(ctx context.Context, on client.Backend, j *client.Job) error {
+	move := func(ctx context.Context, on operation.Backend, j *jobload.Job) error {
 		return e.setPosition(ctx, on, j, f.at)
 	}
 	set := onJob("set JOB --at VALUE", "Let the next run of a job start after a value", "set orders.json --at 4711", move)
@@ -87,21 +89,21 @@ In a job with many tables each table has its own position. set and reset then ne
 }
 
 // backend returns whose positions the flags choose.
-func (f *positionFlags) backend(cmd *cobra.Command, c *client.Client) (client.Backend, error) {
+func (f *positionFlags) backend(cmd *cobra.Command, c *operation.Env) (operation.Backend, error) {
 	switch isOn, err := strconv.ParseBool(f.cluster); {
 	case f.cluster == "" || err == nil && !isOn:
-		return client.Local, nil
+		return operation.Local, nil
 	case f.stateDir != "":
 		return "", usage(cmd, errors.New("--cluster and --state-dir exclude each other"))
 	}
 	return c.Cluster(), nil
 }
 
-func (e *env) listPositions(ctx context.Context, on client.Backend, jobs []string, table string) error {
-	rows, err := e.client.Positions(ctx, on, jobs...)
+func (e *env) listPositions(ctx context.Context, on operation.Backend, jobs []string, table string) error {
+	rows, err := position.List(ctx, e.client, on, jobs...)
 	if err == nil && table != "" {
-		rows = slices.DeleteFunc(rows, func(r client.Position) bool { return r.Table == "" })
-		rows, err = backend.SelectTables(rows, table, func(r client.Position) string { return r.Table })
+		rows = slices.DeleteFunc(rows, func(r position.Position) bool { return r.Table == "" })
+		rows, err = backend.SelectTables(rows, table, func(r position.Position) string { return r.Table })
 	}
 	if err != nil {
 		return err
@@ -109,7 +111,7 @@ func (e *env) listPositions(ctx context.Context, on client.Backend, jobs []strin
 	if e.output == "json" {
 		return e.printJSON(map[string]any{"positions": rows})
 	}
-	hasTables := slices.ContainsFunc(rows, func(r client.Position) bool { return r.Table != "" })
+	hasTables := slices.ContainsFunc(rows, func(r position.Position) bool { return r.Table != "" })
 	var cells [][]string
 	add := func(name, table string, rest ...string) {
 		row := []string{name}
@@ -136,8 +138,8 @@ func (e *env) listPositions(ctx context.Context, on client.Backend, jobs []strin
 }
 
 // showPositionsOfTables shows where the next run of each table starts. It exits with the code of the first refusal.
-func (e *env) showPositionsOfTables(ctx context.Context, on client.Backend, j *client.Job) error {
-	list, err := e.client.PositionsOfTables(ctx, on, j)
+func (e *env) showPositionsOfTables(ctx context.Context, on operation.Backend, j *jobload.Job) error {
+	list, err := position.OfTables(ctx, e.client, on, j)
 	if err != nil {
 		return err
 	}
@@ -155,18 +157,18 @@ func (e *env) showPositionsOfTables(ctx context.Context, on client.Backend, j *c
 		return e.printHistory(&list[0])
 	}
 	var b strings.Builder
-	list = slices.DeleteFunc(list, func(h client.PositionHistory) bool { return h.ExitCode != errcode.ExitOK })
-	writeRows(&b, []string{"TABLE", "NEXT RUN"}, list, shownTables, func(h client.PositionHistory) []string { return []string{h.Table, shorten(h.Message, 160)} }, jsonHasAll)
+	list = slices.DeleteFunc(list, func(h position.History) bool { return h.ExitCode != errcode.ExitOK })
+	writeRows(&b, []string{"TABLE", "NEXT RUN"}, list, shownTables, func(h position.History) []string { return []string{h.Table, shorten(h.Message, 160)} }, jsonHasAll)
 	writeNotes(&b, notes, shownGroups, jsonHasAll)
 	return exitWith(code, e.printText("positions", b.String()))
 }
 
 // setPositionsOfTables also prints the changes that were made before an error.
-func (e *env) setPositionsOfTables(ctx context.Context, on client.Backend, j *client.Job, value string) error {
-	changes, err := e.client.SetPositionsOfTables(ctx, on, j, value)
+func (e *env) setPositionsOfTables(ctx context.Context, on operation.Backend, j *jobload.Job, value string) error {
+	changes, err := position.SetOfTables(ctx, e.client, on, j, value)
 	var b strings.Builder
 	place := func(location string) string { return shorten(cmp.Or(location, "its start"), 60) }
-	writeRows(&b, []string{"TABLE", "POSITION", "WAS AT", "IS AT"}, changes, 0, func(p client.PositionChange) []string {
+	writeRows(&b, []string{"TABLE", "POSITION", "WAS AT", "IS AT"}, changes, 0, func(p position.Change) []string {
 		return []string{p.Table, p.Position, place(p.Previous), place(p.Location)}
 	}, "")
 	if err != nil {
@@ -177,11 +179,11 @@ func (e *env) setPositionsOfTables(ctx context.Context, on client.Backend, j *cl
 	return e.print("positions", map[string]any{"job": j.Name, "tables": changes}, b.String)
 }
 
-func (e *env) showPosition(ctx context.Context, on client.Backend, j *client.Job) error {
-	if j.HasTables() {
+func (e *env) showPosition(ctx context.Context, on operation.Backend, j *jobload.Job) error {
+	if j.Spec.HasTables() {
 		return e.showPositionsOfTables(ctx, on, j)
 	}
-	start, err := e.client.PositionOf(ctx, on, j)
+	start, err := position.Of(ctx, e.client, on, j)
 	if err != nil {
 		return err
 	}
@@ -191,7 +193,7 @@ func (e *env) showPosition(ctx context.Context, on client.Backend, j *client.Job
 	return e.printHistory(start)
 }
 
-func (e *env) printHistory(start *client.PositionHistory) error {
+func (e *env) printHistory(start *position.History) error {
 	cells := [][]string{{"RUN", "PLANNED", "KIND", "AFTER", "UP TO", "ROWS", "TARGET", "VARIABLES"}}
 	for _, n := range start.History {
 		var planned string
@@ -207,11 +209,11 @@ func (e *env) printHistory(start *client.PositionHistory) error {
 	return e.printPositions(start.Message, cells)
 }
 
-func (e *env) setPosition(ctx context.Context, on client.Backend, j *client.Job, value string) error {
-	if j.HasTables() {
+func (e *env) setPosition(ctx context.Context, on operation.Backend, j *jobload.Job, value string) error {
+	if j.Spec.HasTables() {
 		return e.setPositionsOfTables(ctx, on, j, value)
 	}
-	p, err := e.client.SetPosition(ctx, on, j, value)
+	p, err := position.Set(ctx, e.client, on, j, value)
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/timeline"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
@@ -23,18 +25,18 @@ const (
 )
 
 // progressSource has the newest progress of a run.
-type progressSource interface{ Snapshot() client.Progress }
+type progressSource interface{ Snapshot() tracker.Snapshot }
 
 // progressStart is a progressSource that signals when its first progress is available.
 type progressStart interface{ First() <-chan struct{} }
 
 // wait shows the progress of a run until it has ended. kill says whether the end of ctx kills it.
-func (e *env) wait(ctx context.Context, run *client.Run, how string, kill bool) (*client.Result, error) {
+func (e *env) wait(ctx context.Context, run *runhandle.Run, how string, kill bool) (*job.Result, error) {
 	latest := &latestProgress{first: make(chan struct{})}
 	var stop func()
 	printLacks, printRound := e.lackPrinter(how), e.roundPrinter(how)
-	announced := run.Backend == client.Local // it starts at once, so its first line is no news
-	result, err := run.Wait(ctx, client.WaitOptions{KillOnCancel: kill, Progress: func(p client.Progress) {
+	announced := run.Backend == operation.Local // it starts at once, so its first line is no news
+	result, err := run.Wait(ctx, runhandle.WaitOptions{KillOnCancel: kill, Progress: func(p tracker.Snapshot) {
 		latest.Store(&p)
 		printLacks(p)
 		printRound(p)
@@ -54,12 +56,12 @@ func (e *env) wait(ctx context.Context, run *client.Run, how string, kill bool) 
 
 // latestProgress is a progressSource and a progressStart.
 type latestProgress struct {
-	atomic.Pointer[client.Progress]
+	atomic.Pointer[tracker.Snapshot]
 	first chan struct{}
 }
 
-func (l *latestProgress) Snapshot() client.Progress { return *l.Load() }
-func (l *latestProgress) First() <-chan struct{}    { return l.first }
+func (l *latestProgress) Snapshot() tracker.Snapshot { return *l.Load() }
+func (l *latestProgress) First() <-chan struct{}     { return l.first }
 
 // showProgress shows progress on standard error until the returned function is
 // called, which waits for the last of it.
@@ -68,7 +70,7 @@ func (e *env) showProgress(of progressSource, how string) (stop func()) {
 		return func() {}
 	}
 	w := e.mask.Writer(e.stderr)
-	pause, show := linePause, func(s client.Progress) {
+	pause, show := linePause, func(s tracker.Snapshot) {
 		if !isBetweenRounds(s) {
 			_, _ = io.WriteString(w, progressLine(s)+"\n") // a write error must not end the run
 		}
@@ -79,7 +81,7 @@ func (e *env) showProgress(of progressSource, how string) (stop func()) {
 	e.screen.Unlock()
 	switch {
 	case how == "json":
-		pause, show = jsonPause, func(s client.Progress) { progressJSON(w, s) }
+		pause, show = jsonPause, func(s tracker.Snapshot) { progressJSON(w, s) }
 	case isTerminal(e.stderr):
 		pause, show = blockPause, block.show
 	}
@@ -134,8 +136,8 @@ type masterRestarts struct {
 }
 
 // before wraps show, so that a restart is reported first.
-func (n *masterRestarts) before(show func(client.Progress)) func(client.Progress) {
-	return func(s client.Progress) {
+func (n *masterRestarts) before(show func(tracker.Snapshot)) func(tracker.Snapshot) {
+	return func(s tracker.Snapshot) {
 		if s.Attempt > n.last && s.Beginning != "" {
 			if n.last > 0 {
 				n.block.clear()
@@ -148,7 +150,7 @@ func (n *masterRestarts) before(show func(client.Progress)) func(client.Progress
 }
 
 // progressJSON prints one line, without warnings and the details of splits.
-func progressJSON(w io.Writer, s client.Progress) {
+func progressJSON(w io.Writer, s tracker.Snapshot) {
 	s.Detail, s.Warnings, s.Lacks, s.Checks = nil, nil, nil, nil
 	if s.Stream != nil {
 		s.Stream = new(*s.Stream)
@@ -162,7 +164,7 @@ func progressJSON(w io.Writer, s client.Progress) {
 }
 
 // progressLine formats the progress as one line.
-func progressLine(s client.Progress) string {
+func progressLine(s tracker.Snapshot) string {
 	if s.State == string(job.StateAccepted) {
 		return s.State + "  has not started" + reasonSuffix(s.Waiting)
 	}
@@ -237,7 +239,7 @@ type liveBlock struct {
 	lines   int
 }
 
-func (l *liveBlock) show(s client.Progress) {
+func (l *liveBlock) show(s tracker.Snapshot) {
 	l.clear()
 	const width = 30
 	full := int(max(s.Percent, 0) / 100 * width)

@@ -10,8 +10,9 @@ import (
 	"strings"
 	"unicode/utf16"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // maxPropertiesBytes is the size of all lines of -o properties together. An action of Oozie
@@ -46,7 +47,7 @@ func (e *env) printObject(value any) error {
 		return fmt.Errorf("print result: %w", err)
 	}
 	switch v := value.(type) {
-	case *client.Result:
+	case *job.Result:
 		if c := v.Changes; c != nil {
 			lines = append(lines, property{"changes_inserted", fmt.Sprint(c.Inserted)}, property{"changes_updated", fmt.Sprint(c.Updated)},
 				property{"changes_deleted", fmt.Sprint(c.Deleted)}, property{"changes_unchanged", fmt.Sprint(c.Unchanged)})
@@ -58,7 +59,7 @@ func (e *env) printObject(value any) error {
 		if len(v.Tables) > 0 {
 			lines = append(lines, tableProperties(v.Tables)...)
 		}
-	case *client.Status:
+	case *backend.Status:
 		if t := v.Tables; t != nil {
 			lines = append(lines, countProperties(t.Total, t.Succeeded, t.Failed)...)
 		}
@@ -67,7 +68,7 @@ func (e *env) printObject(value any) error {
 }
 
 // printFailure prints, as properties, why a command has no result.
-func (e *env) printFailure(exit int, retry client.Retry, code, cause, hint string) error {
+func (e *env) printFailure(exit int, retry job.Retry, code, cause, hint string) error {
 	return e.printProperties([]property{{"exit_code", fmt.Sprint(exit)}, {"retry", string(retry)}, {"code", code}, {"cause", cause}, {"hint", hint}})
 }
 

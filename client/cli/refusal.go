@@ -3,8 +3,8 @@ package cli
 import (
 	"errors"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -51,7 +51,7 @@ func (e *env) reportRefusal(err error) (exit int, ok bool) {
 }
 
 // printDiagnostics prints diagnostics on standard error, and keeps their warnings for the result.
-func (e *env) printDiagnostics(list []client.Diagnostic) {
+func (e *env) printDiagnostics(list []diag.Diagnostic) {
 	if len(list) > 0 {
 		_ = errcode.Diagnostics(e.mask.Writer(e.stderr), list) // there is no other place to report it
 	}

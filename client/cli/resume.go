@@ -6,14 +6,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // resumeFlags are the flags of `weft resume`.
 type resumeFlags struct {
-	client.ResumeOptions
+	start.ResumeOptions
 	find                    findFlags
 	follow                  followFlags
 	errorLimit, consistency string
@@ -55,14 +56,14 @@ A run with many tables continues with those that have not succeeded, also with
 			if err != nil {
 				return err
 			}
-			if run.Backend == client.Local && (f.MemoryMiB > 0 || f.follow.detach) {
+			if run.Backend == operation.Local && (f.MemoryMiB > 0 || f.follow.detach) {
 				return errcode.New(errcode.Usage, "resume "+list[0], errors.New("it is a local run, of weft run: --memory and --detach have no effect"))
 			}
 			f.FailOnEmpty = f.follow.failOnEmpty
 			if f.RereadSecrets {
 				run, err = e.resumeWithNewPasswords(cmd.Context(), run, f.ResumeOptions)
 			} else {
-				run, err = run.Resume(cmd.Context(), f.ResumeOptions)
+				run, err = start.Resume(cmd.Context(), run, f.ResumeOptions)
 			}
 			if err != nil {
 				return err

@@ -12,8 +12,10 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/retirement"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/migrate/retire"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
@@ -42,7 +44,7 @@ were cleaned or a password has changed, give the job file, or SOURCE and TARGET 
 			if err := where.resolve(e, cmd); err != nil {
 				return err
 			}
-			o := client.RetireOptions{Name: list[0], Backend: where.Backend, Staging: where.Staging, Remove: isConfirmed}
+			o := retirement.Options{Name: list[0], Backend: where.Backend, Staging: where.Staging, Remove: isConfirmed}
 			if info, err := os.Stat(list[0]); len(list) == 2 || err == nil && info.Mode().IsRegular() {
 				if len(list) == 1 {
 					e.addScheduledValues(cmd.Context(), list[0], &f.job)
@@ -69,23 +71,23 @@ were cleaned or a password has changed, give the job file, or SOURCE and TARGET 
 
 // addScheduledValues lets a job file load as its installed schedule loads it. A value of -p goes first.
 func (e *env) addScheduledValues(ctx context.Context, file string, f *jobFlags) {
-	o, _ := e.client.InstalledScheduleOptions(ctx, file) // Retire reports a schedule that cannot be read
-	given, _ := jobfile.ParseParams(f.params)            // the load reports a mistake
+	o, _ := schedules.InstalledOptions(ctx, e.client, file) // Retire reports a schedule that cannot be read
+	given, _ := jobfile.ParseParams(f.params)               // the load reports a mistake
 	f.dialect, f.load.Params = string(o.Dialect), maps.Clone(o.Params)
 	for name := range given {
 		delete(f.load.Params, name)
 	}
 }
 
-func (e *env) retire(ctx context.Context, o client.RetireOptions) error {
-	report, err := e.client.Retire(ctx, o)
+func (e *env) retire(ctx context.Context, o retirement.Options) error {
+	report, err := retirement.Retire(ctx, e.client, o)
 	if err != nil {
 		return err
 	}
 	if err := e.print("what the job has left", report, func() string { return retirementText(report) }); err != nil {
 		return err
 	}
-	hasWork := slices.ContainsFunc(report.Items, func(item client.Leftover) bool { return item.Stays == "" })
+	hasWork := slices.ContainsFunc(report.Items, func(item retire.Item) bool { return item.Stays == "" })
 	switch {
 	case report.DryRun && hasWork && e.output == "text" && e.confirms(ctx, "Retire job "+oneLine(report.Job)+", and remove this? [y/N] "):
 		o.Remove = true
@@ -119,7 +121,7 @@ func (e *env) confirms(ctx context.Context, question string) bool {
 	}
 }
 
-func retirementText(r *client.Retirement) string {
+func retirementText(r *retirement.Report) string {
 	var b strings.Builder
 	if len(r.Items) == 0 {
 		fmt.Fprintf(&b, "job %s has left nothing\n", oneLine(r.Job))
@@ -128,7 +130,7 @@ func retirementText(r *client.Retirement) string {
 		if r.DryRun {
 			verb = "to remove"
 		}
-		writeRows(&b, []string{"WHERE", "WHAT", "NAME", "STATE"}, shortenLeftovers(r.Items), 0, func(item client.Leftover) []string {
+		writeRows(&b, []string{"WHERE", "WHAT", "NAME", "STATE"}, shortenLeftovers(r.Items), 0, func(item retire.Item) []string {
 			if item.Stays != "" {
 				return []string{item.Where, item.What, item.Name, "stays: " + item.Stays}
 			}
@@ -145,12 +147,12 @@ func retirementText(r *client.Retirement) string {
 }
 
 // shortenLeftovers keeps the first items of each kind, and counts the others.
-func shortenLeftovers(items []client.Leftover) (shown []client.Leftover) {
-	kindOf := func(item client.Leftover) client.Leftover {
+func shortenLeftovers(items []retire.Item) (shown []retire.Item) {
+	kindOf := func(item retire.Item) retire.Item {
 		item.Name = ""
 		return item
 	}
-	total, seen := map[client.Leftover]int{}, map[client.Leftover]int{}
+	total, seen := map[retire.Item]int{}, map[retire.Item]int{}
 	for _, item := range items {
 		total[kindOf(item)]++
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -62,12 +62,12 @@ func writeLastRound(b *strings.Builder, r *job.Rounds, width int) {
 	writeNotes(b, notes, shownGroups, "-o json lists all")
 }
 
-func isBetweenRounds(p client.Progress) bool { return p.Rounds != nil && !p.Rounds.Next.IsZero() }
+func isBetweenRounds(p tracker.Snapshot) bool { return p.Rounds != nil && !p.Rounds.Next.IsZero() }
 
 // roundPrinter returns a function that prints the last round of a progress, if that is news.
-func (e *env) roundPrinter(how string) func(client.Progress) {
+func (e *env) roundPrinter(how string) func(tracker.Snapshot) {
 	var printed time.Time
-	return func(p client.Progress) {
+	return func(p tracker.Snapshot) {
 		if r := p.Rounds; r != nil && r.Last != nil && r.Last.Ended.After(printed) && !isFollowing(p) && how != "json" && how != "none" {
 			printed = r.Last.Ended
 			e.say(roundText(r.Last) + "\n")
@@ -76,6 +76,6 @@ func (e *env) roundPrinter(how string) func(client.Progress) {
 }
 
 // isFollowing reports whether the last round is the current one, up to now. The line of progress shows that one.
-func isFollowing(p client.Progress) bool {
+func isFollowing(p tracker.Snapshot) bool {
 	return p.Stream != nil && !p.Stream.AsOf.IsZero() && !isBetweenRounds(p)
 }

@@ -5,7 +5,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/container"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
@@ -63,12 +65,12 @@ func (e *env) start(cmd *cobra.Command, path string, f *runFlags) error {
 	if err := f.follow.check(); err != nil {
 		return err
 	}
-	options := client.StartOptions(f.start)
+	options := start.Options(f.start)
 	options.FailOnEmpty = f.follow.failOnEmpty
 	if f.runsOnce {
 		options.Again = ""
 	}
-	run, err := e.client.Start(cmd.Context(), j, options)
+	run, err := start.Job(cmd.Context(), e.client, j, options)
 	if err != nil {
 		return err
 	}
@@ -80,8 +82,8 @@ func (e *env) start(cmd *cobra.Command, path string, f *runFlags) error {
 
 // follow waits for the end of a run that this command has started, unless it is detached, and gives its
 // exit code. If ctx ends, it kills the run and waits for that.
-func (e *env) follow(ctx context.Context, run *client.Run, f *followFlags) error {
-	if run.Backend == client.Local {
+func (e *env) follow(ctx context.Context, run *runhandle.Run, f *followFlags) error {
+	if run.Backend == operation.Local {
 		container.CollectLessOften() // the process is this run's alone
 	}
 	if run.ApplicationID != "" {

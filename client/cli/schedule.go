@@ -13,7 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/notices"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/schedule"
@@ -21,7 +23,7 @@ import (
 )
 
 type scheduleFlags struct {
-	client.ScheduleOptions
+	schedules.Options
 	job             jobFlags
 	install, remove bool
 }
@@ -63,7 +65,7 @@ passwords must be in files.`,
 	f.job.addFileFlags(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&f.At, "at", "", "the `TIMES` as in a crontab: 'minute hour day month weekday', @hourly, @daily, @weekly or @monthly. Those of Quartz are translated")
-	flags.StringVar((*string)(&f.Scheduler), "for", string(client.Cron), "the `SCHEDULER`: cron, systemd, kubernetes or server")
+	flags.StringVar((*string)(&f.Scheduler), "for", string(schedules.Cron), "the `SCHEDULER`: cron, systemd, kubernetes or server")
 	flags.StringVar(&f.Zone, "zone", "", "the time zone of --at with --for server, such as Asia/Shanghai")
 	flags.BoolVar(&f.Submit, "submit", false, "run the job on the cluster, as weft submit does")
 	flags.BoolVar(&f.install, "install", false, "install the schedule")
@@ -80,7 +82,7 @@ func onlyShows(cmd *cobra.Command) bool {
 }
 
 func (e *env) listSchedules(cmd *cobra.Command, folder string) error {
-	list, err := e.client.InstalledSchedules(cmd.Context())
+	list, err := schedules.List(cmd.Context(), e.client)
 	if err != nil {
 		return err
 	}
@@ -92,7 +94,7 @@ func (e *env) listSchedules(cmd *cobra.Command, folder string) error {
 	return e.print("schedules", map[string]any{"schedules": list}, func() string { return schedulesText(list) })
 }
 
-func schedulesText(list []client.Schedule) string {
+func schedulesText(list []schedules.Schedule) string {
 	if len(list) == 0 {
 		return "no job has a schedule in your cron or systemd, or on a team's server in this folder\n"
 	}
@@ -135,7 +137,7 @@ func (e *env) schedule(cmd *cobra.Command, file string, f *scheduleFlags) error 
 	}
 	text := file + " has no schedule\n"
 	if f.remove {
-		removed, err := e.client.RemoveSchedule(cmd.Context(), file)
+		removed, err := schedules.Remove(cmd.Context(), e.client, file)
 		if err != nil {
 			return err
 		}
@@ -144,7 +146,7 @@ func (e *env) schedule(cmd *cobra.Command, file string, f *scheduleFlags) error 
 		}
 		return e.print("schedule", map[string]any{"removed": removed}, func() string { return text })
 	}
-	s, err := e.client.InstalledSchedule(cmd.Context(), file)
+	s, err := schedules.Installed(cmd.Context(), e.client, file)
 	if err != nil {
 		return err
 	}
@@ -161,10 +163,10 @@ func (e *env) newSchedule(cmd *cobra.Command, file string, f *scheduleFlags) (er
 	if f.remove {
 		return usage(cmd, errors.New("--at and --remove exclude each other"))
 	}
-	if cmd.Flags().Changed("state-dir") && (f.Submit || f.Scheduler == client.CronJob) {
+	if cmd.Flags().Changed("state-dir") && (f.Submit || f.Scheduler == schedules.CronJob) {
 		return usage(cmd, errors.New("only local runs have --state-dir"))
 	}
-	if f.Scheduler == client.Server {
+	if f.Scheduler == schedules.Server {
 		if err := refuseFlags(cmd, "belongs to weft ui, which has it for all its runs", "state-dir", "define", "principal", "keytab", "proxy-user"); err != nil {
 			return usage(cmd, err)
 		}
@@ -173,11 +175,11 @@ func (e *env) newSchedule(cmd *cobra.Command, file string, f *scheduleFlags) (er
 		return usage(cmd, err)
 	}
 	f.Dialect, f.Strict = plugins.Dialect(f.job.dialect), f.job.load.Strict
-	var s *client.Schedule
+	var s *schedules.Schedule
 	if f.install {
-		s, err = e.client.InstallSchedule(cmd.Context(), file, f.ScheduleOptions)
+		s, err = schedules.Install(cmd.Context(), e.client, file, f.Options)
 	} else {
-		s, err = e.client.PlanSchedule(file, f.ScheduleOptions)
+		s, err = schedules.Plan(e.client, file, f.Options)
 	}
 	if err != nil {
 		return err
@@ -209,7 +211,7 @@ func recordScheduleCommand(file string, f *scheduleFlags) error {
 	return recordCommand(folder, "schedule --install", name+" at="+f.At+" zone="+f.Zone)
 }
 
-func scheduleText(s *client.Schedule) string {
+func scheduleText(s *schedules.Schedule) string {
 	text := fmt.Sprintf("installed  in %s as %s\nat         %s\n", s.Scheduler, s.Name, s.At)
 	if words := schedule.Words(s.At, "en"); words != "" {
 		text += "that is    " + words + "\n"
@@ -217,7 +219,7 @@ func scheduleText(s *client.Schedule) string {
 	if !s.Next.IsZero() {
 		text += "next       " + s.Next.Format(nextStartLayout) + "\n"
 	}
-	if s.Scheduler == client.Server {
+	if s.Scheduler == schedules.Server {
 		return text + serverScheduleText(s)
 	}
 	return text + "log        " + s.Log + "\n"
@@ -235,7 +237,7 @@ func (e *env) withScheduled(cmd *cobra.Command, f *runFlags) *cobra.Command {
 			return usage(cmd, errors.New("--scheduled and --detach exclude each other"))
 		}
 		e.say("scheduled start at " + time.Now().Format(time.RFC3339) + "\n")
-		end, err := e.client.BeginScheduled(cmd.Context(), list[0])
+		end, err := schedules.Begin(cmd.Context(), e.client, list[0])
 		if err != nil {
 			return e.notifyFailure(cmd, list[0], f, errors.Unwrap(err))
 		}
@@ -250,11 +252,11 @@ func (e *env) notifyFailure(cmd *cobra.Command, file string, f *runFlags, cause 
 	if file == "-" || f.job.load.Text != nil || isTerminal(e.stdout) {
 		return cause
 	}
-	on := client.Local
+	on := operation.Local
 	if cmd.Name() == "submit" {
 		on = e.client.Cluster()
 	}
 	params, _ := jobfile.ParseParams(f.job.params) // a mistake in them is the cause
-	e.client.NotifyFailure(cmd.Context(), file, params, on, cause)
+	notices.NotifyFailure(cmd.Context(), e.client, file, params, on, cause)
 	return cause
 }

@@ -8,7 +8,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/conf"
 )
 
@@ -41,11 +42,11 @@ func TestScheduleKeepsTheRestOfTheCrontab(t *testing.T) {
 
 func TestScheduledRunsDoNotOverlap(t *testing.T) {
 	home, file := t.TempDir(), jobFile(t, string(conf.Quickstart))
-	c, err := client.New(client.Options{Environ: []string{"HOME=" + home, "WEFT_CONF_DIR=" + confDir(t, "{}")}})
+	c, err := operation.New(operation.Options{Environ: []string{"HOME=" + home, "WEFT_CONF_DIR=" + confDir(t, "{}")}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	end, err := c.BeginScheduled(t.Context(), file)
+	end, err := schedules.Begin(t.Context(), c, file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,8 +75,8 @@ func TestScheduleHasNoPassword(t *testing.T) {
 	if err := yaml.Unmarshal([]byte(first), &configMap); err != nil {
 		t.Fatal(err)
 	}
-	c, err := client.New(client.Options{Environ: []string{"HOME=" + t.TempDir(), "WEFT_CONF_DIR=" + confDir(t, configMap.Data["weft-site.json"])}})
-	if err != nil || c.Cluster() != client.Kubernetes {
+	c, err := operation.New(operation.Options{Environ: []string{"HOME=" + t.TempDir(), "WEFT_CONF_DIR=" + confDir(t, configMap.Data["weft-site.json"])}})
+	if err != nil || c.Cluster() != operation.Kubernetes {
 		t.Errorf("the site file of the pod: %#v", err)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
@@ -17,7 +17,7 @@ import (
 
 // serverSchedules returns the schedules of the team to whose job folder dir belongs. Outside of one, it returns those of the
 // job folders in dir.
-func serverSchedules(dir string) (list []client.Schedule, _ error) {
+func serverSchedules(dir string) (list []schedules.Schedule, _ error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err
@@ -45,7 +45,7 @@ func serverSchedules(dir string) (list []client.Schedule, _ error) {
 	return list, nil
 }
 
-func schedulesOfTeam(folder team.Folder) (list []client.Schedule, _ error) {
+func schedulesOfTeam(folder team.Folder) (list []schedules.Schedule, _ error) {
 	all, err := folder.Schedules()
 	if err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ func schedulesOfTeam(folder team.Folder) (list []client.Schedule, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		s := client.Schedule{Name: schedule.NameOf(file), Scheduler: client.Server, At: entry.At, Zone: entry.Zone, After: entry.After,
+		s := schedules.Schedule{Name: schedule.NameOf(file), Scheduler: schedules.Server, At: entry.At, Zone: entry.Zone, After: entry.After,
 			InFile: entry.InFile, PausedBy: state.PausedBy, File: file}
 		if s.PausedBy == "" {
 			s.Next = entry.Next(time.Now())
@@ -70,7 +70,7 @@ func schedulesOfTeam(folder team.Folder) (list []client.Schedule, _ error) {
 }
 
 // serverScheduleText returns the lines that only a schedule of a team's server has.
-func serverScheduleText(s *client.Schedule) string {
+func serverScheduleText(s *schedules.Schedule) string {
 	text := "zone       " + s.Zone + "\n"
 	if len(s.After) > 0 {
 		text += "after      " + oneLine(strings.Join(s.After, ", ")) + "\n"

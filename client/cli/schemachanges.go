@@ -71,7 +71,7 @@ func writeSchemaReport(b *strings.Builder, r job.SchemaReport, labels schemaLabe
 // mostOutdatedTables limits the lines about better types. -o json has all.
 const mostOutdatedTables = 10
 
-// writeBetterTypes names the columns that keep the type of an earlier release, and says how to get today's.
+// writeBetterTypes names the columns for which weft would choose a better type now, and says how to get it.
 func writeBetterTypes(b *strings.Builder, tables []job.TableChanges, label string) {
 	for _, t := range tables[:min(len(tables), mostOutdatedTables)] {
 		var columns, hints []string

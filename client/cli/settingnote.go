@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -34,7 +34,7 @@ func (e *env) hintsOfFailure(err error) (hints []plugins.Advice) {
 		}
 		hints = append(hints, advice)
 	}
-	if public, ok := errors.AsType[*client.Error](err); ok {
+	if public, ok := errors.AsType[*apierror.Error](err); ok {
 		add(public.Hint, public.Advice)
 		for _, check := range public.Checks {
 			if check.Severity == plugins.Fail {

@@ -7,7 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 )
 
 func newSlotsCommand(e *env) *cobra.Command {
@@ -25,12 +26,12 @@ CDC job when you retire that job. The names of weft's own begin with weft_.`,
 		ValidArgsFunction: e.completeConnections(1, cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(cmd *cobra.Command, list []string) error {
 			if cmd.Flags().Changed("drop") {
-				if err := e.client.DropReplicationSlot(cmd.Context(), list[0], drop); err != nil {
+				if err := connections.DropReplicationSlot(cmd.Context(), e.client, list[0], drop); err != nil {
 					return err
 				}
 				e.say("removed slot " + drop + "\n")
 			}
-			slots, err := e.client.ReplicationSlots(cmd.Context(), list[0])
+			slots, err := connections.ReplicationSlots(cmd.Context(), e.client, list[0])
 			if err != nil {
 				return err
 			}
@@ -41,7 +42,7 @@ CDC job when you retire that job. The names of weft's own begin with weft_.`,
 	return cmd
 }
 
-func slotsText(slots []client.ReplicationSlot) string {
+func slotsText(slots []changelog.Slot) string {
 	if len(slots) == 0 {
 		return "the database has no replication slots\n"
 	}

@@ -10,8 +10,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/builtjob"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/sqoop"
+	"github.com/weft-hadoop/weft/client/internal/sqoopjob"
 	"github.com/weft-hadoop/weft/internal/jobfile/yamltext"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -22,7 +24,7 @@ import (
 // sqoopFlags are the flags that `weft sqoop` has beside Sqoop's options.
 type sqoopFlags struct {
 	runFlags
-	client.SqoopOptions
+	sqoopjob.Options
 	save, deletes   string
 	dryRun, isLocal bool
 }
@@ -155,11 +157,11 @@ func (e *env) sqoop(cmd *cobra.Command, list []string, f *sqoopFlags) error {
 		e.warn(job.Warning{Subject: "sqoop", Message: "the command has a password, which other users and the logs of schedulers may show",
 			Hint: "use --password-file or --password-alias"})
 	}
-	f.Backend = client.Local
+	f.Backend = operation.Local
 	if !f.isLocal {
 		f.Backend = e.client.ClusterOrLocal()
 	}
-	if f.Backend == client.Local && f.follow.detach {
+	if f.Backend == operation.Local && f.follow.detach {
 		return usage(cmd, errors.New("--detach needs a cluster"))
 	}
 	if command.Action != "" && command.Action != "exec" {
@@ -175,7 +177,7 @@ func (e *env) runSqoop(cmd *cobra.Command, command *sqoop.Command, f *sqoopFlags
 		return usage(cmd, errors.New("-o properties is only for the result of a run"))
 	}
 	f.AskPasswords = e.askPasswords
-	built, err := e.client.BuildSqoop(ctx, f.SqoopOptions)
+	built, err := sqoopjob.Build(ctx, e.client, f.Options)
 	if err != nil {
 		return err
 	}
@@ -188,13 +190,13 @@ func (e *env) runSqoop(cmd *cobra.Command, command *sqoop.Command, f *sqoopFlags
 		}
 	}
 	if f.IsKept {
-		return e.printSaved(&built.Copy, f.save)
+		return e.printSaved(&built.Job, f.save)
 	}
 	f.job.hidesNotes = true
 	load := &f.job.load
 	load.Text, load.Secrets, load.Argument = built.Text, built.Secrets, f.argument(cmd, command)
 	if f.dryRun {
-		return e.plan(cmd, client.SqoopFile, &f.job, "")
+		return e.plan(cmd, builtjob.SqoopFile, &f.job, "")
 	}
 	f.start.Backend = f.Backend
 	f.start.AcceptChanged = f.start.RunID != "" // the same command gives another job after a schema change
@@ -203,13 +205,13 @@ func (e *env) runSqoop(cmd *cobra.Command, command *sqoop.Command, f *sqoopFlags
 	if command.RefusesRows() {
 		e.rowsHint = command.HintOfRows()
 	}
-	if err := e.start(cmd, client.SqoopFile, &f.runFlags); err != nil {
+	if err := e.start(cmd, builtjob.SqoopFile, &f.runFlags); err != nil {
 		return e.reportSqoopFailure(interrupted(ctx, err), command)
 	}
 	if f.follow.detach {
 		return nil
 	}
-	switch value, err := e.client.LastSqoopValue(ctx, f.Backend, built); {
+	switch value, err := sqoopjob.LastValue(ctx, e.client, f.Backend, built); {
 	case err != nil: // the rows are in the target, so a retry would double them
 		e.warn(job.Warning{Subject: "sqoop", Message: "the next --last-value is unknown: " + err.Error(), Hint: "weft position list shows the newest value that was read"})
 	case value != "":
@@ -219,11 +221,11 @@ func (e *env) runSqoop(cmd *cobra.Command, command *sqoop.Command, f *sqoopFlags
 }
 
 // runSqoopDirectly runs a command that is no job.
-func (e *env) runSqoopDirectly(cmd *cobra.Command, built *client.Sqoop, f *sqoopFlags) error {
+func (e *env) runSqoopDirectly(cmd *cobra.Command, built *sqoopjob.Job, f *sqoopFlags) error {
 	if f.IsKept || f.dryRun || f.follow.detach {
 		return usage(cmd, errors.New("this command is no job, so it takes none of --save, --dry-run and --detach"))
 	}
-	answer, err := e.client.RunSqoopDirectly(cmd.Context(), built)
+	answer, err := sqoopjob.RunDirectly(cmd.Context(), e.client, built)
 	if err != nil {
 		return interrupted(cmd.Context(), err)
 	}
@@ -296,22 +298,22 @@ func (e *env) manageSqoopJobs(cmd *cobra.Command, command *sqoop.Command, f *sqo
 	result, text := any(map[string]any{"name": name}), ""
 	switch command.Action {
 	case "create":
-		err = e.client.SaveSqoopJob(ctx, f.Backend, f.Args)
+		err = sqoopjob.Save(ctx, e.client, f.Backend, f.Args)
 		text = "saved the job " + name + "\n"
 		if command.Password != "" {
 			text += "it has no password: give --exec the option --password-file, or set WEFT_SOURCE_PASSWORD for an import and WEFT_TARGET_PASSWORD for an export\n"
 		}
 	case "delete":
-		err = e.client.DeleteSqoopJob(ctx, f.Backend, name)
+		err = sqoopjob.Delete(ctx, e.client, f.Backend, name)
 	case "list":
 		var names []string
-		names, err = e.client.SqoopJobs(ctx, f.Backend)
+		names, err = sqoopjob.SavedNames(ctx, e.client, f.Backend)
 		result = map[string]any{"jobs": append([]string{}, names...)}
 		for _, name := range names {
 			text += name + "\n"
 		}
 	case "show":
-		saved, err := e.client.SqoopJob(ctx, f.Backend, name)
+		saved, err := sqoopjob.FindSaved(ctx, e.client, f.Backend, name)
 		if err != nil {
 			return err
 		}

@@ -10,5 +10,5 @@ func (f *copyFlags) addStagingFlags(flags *pflag.FlagSet) {
 	flags.StringSliceVar(&f.SubsetWhole, "subset-whole", nil, "add all rows of these `TABLES` to the subset")
 	flags.StringSliceVar(&f.SubsetChildren, "subset-children", nil, "add the rows of these `TABLES` that refer to any row of the subset, such as the translations of its products")
 	flags.StringVar(&f.MaskKey, "mask-key", "", "let --mask keep unique values unique and joins intact, with the secret key in this `FILE` of random bytes, or at a reference such as '${env:KEY}'; see weft help masks")
-	flags.IntVar(&f.Pseudonyms, "pseudonyms", 0, "the `VERSION` of the results of --mask-key: 2, or 1 for those of weft 0.6.0; by default that of earlier runs, or else 2")
+	flags.IntVar(&f.Pseudonyms, "pseudonyms", 0, "the `VERSION` of the results of --mask-key: 1 or 2; by default that of earlier runs, or else 2")
 }

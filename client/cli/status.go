@@ -10,15 +10,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 func newStatusCommand(e *env) *cobra.Command {
 	var watched bool
 	var progress string
-	where := findFlags{FindOptions: client.FindOptions{ClusterFirst: true, OrJob: true}}
+	where := findFlags{FindOptions: runhandle.FindOptions{ClusterFirst: true, OrJob: true}}
 	cmd := &cobra.Command{
 		Use:   "status RUN|APPLICATION|JOB",
 		Short: "Show the progress or the result of a run",
@@ -78,7 +78,7 @@ The exit code is then that of the first of them that has failed.`,
 // maxStatusSplits is how many splits the text of a status shows.
 const maxStatusSplits = 20
 
-func statusText(l *client.Status) string {
+func statusText(l *backend.Status) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n", l.RunID)
 	if l.Source == backend.SourceMaster {

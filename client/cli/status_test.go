@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
@@ -19,7 +19,7 @@ import (
 // A large run lists only the splits that have begun.
 func TestStatusCountsUnlistedSplits(t *testing.T) {
 	progress := tracker.Snapshot{Splits: 20_000, SplitsDone: 500, Detail: []tracker.Split{{ID: 500, State: "running"}}}
-	ran{stdout: statusText(&client.Status{Snapshot: progress})}.want(t, 0, "and 19499 more unfinished splits")
+	ran{stdout: statusText(&backend.Status{Snapshot: progress})}.want(t, 0, "and 19499 more unfinished splits")
 }
 
 // The living ApplicationMaster knows best.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 )
 
 func newSubmitCommand(e *env) *cobra.Command {
@@ -49,7 +49,7 @@ weft at once.`,
 }
 
 // printDetached prints the application's id as the only line on standard output.
-func (e *env) printDetached(run *client.Run) error {
+func (e *env) printDetached(run *runhandle.Run) error {
 	object := map[string]any{"run_id": run.ID, "application_id": run.ApplicationID, "tracking_url": run.TrackingURL}
 	if warnings := e.warnings.List(); len(warnings) > 0 {
 		object["warnings"] = warnings

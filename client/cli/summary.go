@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/pick"
@@ -20,7 +20,7 @@ import (
 )
 
 // reportEnd prints how a run ended and returns its exit code.
-func (e *env) reportEnd(ctx context.Context, run *client.Run, r *job.Result, failOnEmpty bool) error {
+func (e *env) reportEnd(ctx context.Context, run *runhandle.Run, r *job.Result, failOnEmpty bool) error {
 	var sig signalError
 	code := "" // the error code of the cause; empty after a signal
 	switch {
@@ -133,7 +133,7 @@ func (e *env) reportUnprinted(r *job.Result, err error) error {
 }
 
 // printResult prints a result to standard output.
-func (e *env) printResult(ctx context.Context, run *client.Run, r *job.Result) error {
+func (e *env) printResult(ctx context.Context, run *runhandle.Run, r *job.Result) error {
 	if e.output != "text" {
 		return e.printObject(r)
 	}

@@ -10,7 +10,8 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/checks"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/secretmask"
@@ -391,7 +392,7 @@ func TestTablesOfALostProcess(t *testing.T) {
 
 func TestTenThousandTablesStayReadable(t *testing.T) {
 	r := &job.Result{RunID: "r", State: job.StateFailed}
-	report := new(client.CheckReport)
+	report := new(checks.Report)
 	var warnings job.Warnings
 	for i := range 10_000 {
 		name := fmt.Sprint("shop_", i)
@@ -404,7 +405,7 @@ func TestTenThousandTablesStayReadable(t *testing.T) {
 		}
 		r.Tables = append(r.Tables, table)
 		w := job.Warning{Subject: "plan", Message: table.Cause, Table: name}
-		report.Checks = append(report.Checks, client.CheckResult{Grade: "WARN", Warning: w})
+		report.Checks = append(report.Checks, backend.CheckResult{Grade: "WARN", Warning: w})
 		warnings.Add(w)
 	}
 	var checks strings.Builder
@@ -426,11 +427,11 @@ func TestTenThousandTablesStayReadable(t *testing.T) {
 }
 
 func TestProgressOfTables(t *testing.T) {
-	p := client.Progress{State: "RUNNING", Containers: 1, DirtyLimit: 5,
+	p := tracker.Snapshot{State: "RUNNING", Containers: 1, DirtyLimit: 5,
 		Tables: &tracker.Tables{Total: 300, Succeeded: 11, Failed: 1, Active: []tracker.Table{{Name: "orders\x1b", State: "RUNNING", Percent: 41.3}}}}
 	p.RowsDirty = 7
 	var block strings.Builder
 	(&liveBlock{w: &block, columns: func() int { return 0 }}).show(p)
 	ran{stdout: block.String()}.want(t, 0, "tables 12/300 (1 active, 1 failed)", "(dirty 7)", `orders\u001b 41.3%`)
-	ran{stdout: statusText(&client.Status{Snapshot: p})}.want(t, 0, `orders\u001b  RUNNING  41.3%`, "shows why tables have failed")
+	ran{stdout: statusText(&backend.Status{Snapshot: p})}.want(t, 0, `orders\u001b  RUNNING  41.3%`, "shows why tables have failed")
 }

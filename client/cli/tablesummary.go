@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -108,7 +108,7 @@ func countProperties(total, succeeded, failed int, more ...property) []property 
 }
 
 // showTables prints the selected tables of a run, and exits with the code of the first that has one.
-func (e *env) showTables(ctx context.Context, run *client.Run) error {
+func (e *env) showTables(ctx context.Context, run *runhandle.Run) error {
 	tables, err := run.Tables(ctx)
 	if err != nil {
 		return err

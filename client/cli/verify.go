@@ -7,12 +7,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/verification"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
 func newVerifyCommand(e *env) *cobra.Command {
-	where := findFlags{FindOptions: client.FindOptions{OrJob: true}}
+	where := findFlags{FindOptions: runhandle.FindOptions{OrJob: true}}
 	cmd := &cobra.Command{
 		Use:   "verify RUN|JOB",
 		Short: "Compare a target with what a run wrote to it",
@@ -40,7 +41,7 @@ With many tables it compares all of them, and the exit code is 4 if one differs.
 			if err != nil {
 				return err
 			}
-			v, err := run.Verify(cmd.Context())
+			v, err := verification.Verify(cmd.Context(), run)
 			if err != nil {
 				return err
 			}
@@ -52,7 +53,7 @@ With many tables it compares all of them, and the exit code is 4 if one differs.
 	return cmd
 }
 
-func verificationText(v *client.Verification) string {
+func verificationText(v *verification.Result) string {
 	var b strings.Builder
 	if v.UsesSource() {
 		fmt.Fprintf(&b, "%s  %s: %d rows, compared with the source as it is now\n", strings.ToUpper(v.State), v.RunID, v.Rows)
@@ -70,8 +71,8 @@ func verificationText(v *client.Verification) string {
 }
 
 // writeVerifiedTables counts the tables, and shows those that are not verified.
-func writeVerifiedTables(b *strings.Builder, tables []client.TableVerification) {
-	byState := map[string][]client.TableVerification{}
+func writeVerifiedTables(b *strings.Builder, tables []verification.Table) {
+	byState := map[string][]verification.Table{}
 	for _, t := range tables {
 		byState[t.State] = append(byState[t.State], t)
 	}
@@ -83,7 +84,7 @@ func writeVerifiedTables(b *strings.Builder, tables []client.TableVerification) 
 	}
 	fmt.Fprintf(b, "%s: %s\n", phrase.Plural(len(tables), "table"), strings.Join(counts, ", "))
 	others := slices.Concat(byState["mismatch"], byState["unverified"], byState["incomplete"])
-	writeRows(b, []string{"TABLE", "TARGET", "STATE", "FOUND"}, others, shownTables, func(t client.TableVerification) []string {
+	writeRows(b, []string{"TABLE", "TARGET", "STATE", "FOUND"}, others, shownTables, func(t verification.Table) []string {
 		return []string{t.Table, t.Target, t.State, fmt.Sprint(t.Rows)}
 	}, jsonHasAll)
 	for i, t := range byState["mismatch"] {
@@ -91,7 +92,7 @@ func writeVerifiedTables(b *strings.Builder, tables []client.TableVerification) 
 			fmt.Fprintf(b, "... and the rows of %s: %s\n", phrase.Plural(len(byState["mismatch"])-i, "more table"), jsonHasAll)
 			break
 		}
-		writeMismatches(b, "table "+oneLine(t.Table)+", ", &t.Verification)
+		writeMismatches(b, "table "+oneLine(t.Table)+", ", &t.Result)
 	}
 	var notes []tableNote
 	for _, t := range byState["verified"] {
@@ -107,7 +108,7 @@ func writeVerifiedTables(b *strings.Builder, tables []client.TableVerification) 
 }
 
 // writeDiff shows the comparison of a synced table with its source.
-func writeDiff(b *strings.Builder, prefix string, v *client.Verification) {
+func writeDiff(b *strings.Builder, prefix string, v *verification.Result) {
 	d := v.Diff
 	for _, m := range v.Mismatches {
 		fmt.Fprintf(b, "%s%d changed, %d missing, %d extra; %s\n", prefix, d.Changed, d.Missing, d.Extra, m.Cause)
@@ -117,7 +118,7 @@ func writeDiff(b *strings.Builder, prefix string, v *client.Verification) {
 	}
 }
 
-func writeMismatches(b *strings.Builder, prefix string, v *client.Verification) {
+func writeMismatches(b *strings.Builder, prefix string, v *verification.Result) {
 	if v.Diff != nil {
 		writeDiff(b, prefix, v)
 		return

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/verification"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
@@ -28,10 +28,10 @@ func moved(t *testing.T) (state string, files []string) {
 	return state, files
 }
 
-func verifying(t *testing.T, state string) (ran, client.Verification) {
+func verifying(t *testing.T, state string) (ran, verification.Result) {
 	t.Helper()
 	got := weft(t, nil, "verify", "r1", "--state-dir", state, "-o", "json")
-	var v client.Verification
+	var v verification.Result
 	if err := json.Unmarshal([]byte(got.stdout), &v); err != nil {
 		t.Fatalf("standard output: %v\n%s%s", err, got.stdout, got.stderr)
 	}

@@ -4,23 +4,23 @@ import (
 	"io"
 	"log/slog"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // show prints an event on standard error.
-func (e *env) show(event client.Event) {
+func (e *env) show(event backend.Event) {
 	switch event.Kind {
-	case client.EventStep:
+	case backend.EventStep:
 		if !e.isPlain(e.stderr) || !event.IsNewRun { // the progress names the run
 			e.say(event.Message + "\n")
 		}
-	case client.EventNote:
+	case backend.EventNote:
 		e.say(lineOf(plugins.Note, event.Warning).String())
-	case client.EventWarning:
+	case backend.EventWarning:
 		e.warn(event.Warning)
-	case client.EventDiagnostics:
+	case backend.EventDiagnostics:
 		e.printDiagnostics(event.Diagnostics)
 	}
 }

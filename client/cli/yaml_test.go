@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 )
 
 func TestYAMLJobsAndSiteFiles(t *testing.T) {
@@ -32,7 +34,7 @@ func TestYAMLJobsAndSiteFiles(t *testing.T) {
 }
 
 func TestYAMLSecretsStayHidden(t *testing.T) {
-	c, err := client.New(client.Options{Environ: []string{"HOME=" + t.TempDir()}})
+	c, err := operation.New(operation.Options{Environ: []string{"HOME=" + t.TempDir()}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,22 +42,22 @@ func TestYAMLSecretsStayHidden(t *testing.T) {
 	for _, password := range []string{"a s3cret", "'a''s3cret'", `"a\ts3cret"`, "|\n      a\n      s3cret", "\n      s3cret", "*s3cret", "!s3cret", "a: s3cret",
 		"&p s3cret\n     username: *p", "x\n     pasword: s3cret", "x\n# password: a s3cret"} {
 		text := head + password + "\n     table: t\n"
-		draft, shown, err := c.OpenDraft("job.yaml", []byte(text))
+		edited, shown, err := draft.Open(c, "job.yaml", []byte(text))
 		if err != nil {
 			t.Fatal(err)
 		}
 		if r := weft(t, nil, "check", jobFile(t, text)); strings.Contains(shown.String()+r.stdout+r.stderr, "s3cret") {
 			t.Errorf("the secret is shown:\n%s%s%s", shown, r.stdout, r.stderr)
 		}
-		if back, err := draft.Reveal(draft.Read(shown.String() + "# more\n")); string(back) != text+"# more\n" {
+		if back, err := edited.Reveal(edited.Read(shown.String() + "# more\n")); string(back) != text+"# more\n" {
 			t.Errorf("%q would be saved as %q, %v", password, back, err)
 		}
 		if strings.HasPrefix(password, "&") {
-			if _, err := draft.Reveal(draft.Read(shown.String() + "name: *p\n")); err == nil {
+			if _, err := edited.Reveal(edited.Read(shown.String() + "name: *p\n")); err == nil {
 				t.Error("a new alias gets the secret")
 			}
 		}
-		if c.Summarize("job.yaml", []byte(text)) == nil {
+		if jobload.Summarize(c, "job.yaml", []byte(text)) == nil {
 			t.Errorf("the job with %q is not listed", password)
 		}
 	}

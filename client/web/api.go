@@ -7,8 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/client/internal/team/accounts"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -16,7 +18,7 @@ import (
 const apiRoot = "/api/v1"
 
 // operation is one action of the API. Its route and its part of the OpenAPI description follow from it.
-type operation struct {
+type apiOperation struct {
 	method, path string // the path is below apiRoot
 	name, doc    string
 	role         accounts.Role
@@ -29,9 +31,9 @@ type operation struct {
 // streamed is the answer of an operation that has written something else than JSON.
 type streamed interface{ mediaTypes() []string }
 
-func newOperation[In, Out any](pattern, name string, role accounts.Role, e effect, do func(*call, *In) (Out, error), doc string) operation {
+func newOperation[In, Out any](pattern, name string, role accounts.Role, e effect, do func(*call, *In) (Out, error), doc string) apiOperation {
 	method, path, _ := strings.Cut(pattern, " ")
-	return operation{method, path, name, doc, role, e, reflect.TypeFor[In](), reflect.TypeFor[Out](), func(c *call) error {
+	return apiOperation{method, path, name, doc, role, e, reflect.TypeFor[In](), reflect.TypeFor[Out](), func(c *call) error {
 		in := new(In)
 		if err := c.readInput(in); err != nil {
 			return err
@@ -44,15 +46,15 @@ func newOperation[In, Out any](pattern, name string, role accounts.Role, e effec
 	}}
 }
 
-func apiOperations() []operation {
-	return slices.Concat(apiSiteOperations(), apiJobOperations(), apiRunOperations(), apiDirtyOperations(), apiScheduleOperations(), []operation{
+func apiOperations() []apiOperation {
+	return slices.Concat(apiSiteOperations(), apiJobOperations(), apiRunOperations(), apiDirtyOperations(), apiScheduleOperations(), []apiOperation{
 		newOperation("GET /openapi.json", "getDescription", viewers, shows, (*call).apiDescription, "Read this description."),
 	})
 }
 
-func apiRoutes() (routes []route) {
+func apiRoutes() (routes []urlRoute) {
 	for _, o := range apiOperations() {
-		routes = append(routes, route{o.method + " " + apiRoot + o.path, o.role, o.effect, o.handle})
+		routes = append(routes, urlRoute{o.method + " " + apiRoot + o.path, o.role, o.effect, o.handle})
 	}
 	return routes
 }
@@ -76,10 +78,10 @@ func (c *call) refuseAPIPath() error {
 
 // apiFailure is the answer to each request that has failed. It has the form of an error with -o json.
 type apiFailure struct {
-	Error       apiError             `json:"error"`
-	ExitCode    int                  `json:"exit_code" doc:"What the command line would exit with."`
-	Diagnostics []client.Diagnostic  `json:"diagnostics,omitempty" doc:"All mistakes of a job."`
-	Checks      []client.CheckResult `json:"checks,omitempty" doc:"The checks before a start, if one has failed."`
+	Error       apiError              `json:"error"`
+	ExitCode    int                   `json:"exit_code" doc:"What the command line would exit with."`
+	Diagnostics []diag.Diagnostic     `json:"diagnostics,omitempty" doc:"All mistakes of a job."`
+	Checks      []backend.CheckResult `json:"checks,omitempty" doc:"The checks before a start, if one has failed."`
 }
 
 type apiError struct {
@@ -91,7 +93,7 @@ type apiError struct {
 }
 
 // failAPI answers with an error. It tells a conflict and a passing fault from other errors that a page shows alike.
-func (c *call) failAPI(status int, p *client.Error) error {
+func (c *call) failAPI(status int, p *apierror.Error) error {
 	switch {
 	case status != http.StatusBadRequest && status != http.StatusUnprocessableEntity:
 	case p.Diagnostics != nil:
@@ -109,7 +111,7 @@ func (c *call) failAPI(status int, p *client.Error) error {
 }
 
 // apiStatuses describes the statuses of errors.
-func apiStatuses(o operation) map[int]string {
+func apiStatuses(o apiOperation) map[int]string {
 	all := map[int]string{
 		http.StatusBadRequest:          "The request is wrong.",
 		http.StatusUnauthorized:        "The bearer token is missing or wrong.",

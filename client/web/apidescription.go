@@ -12,7 +12,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/accept"
+	"github.com/weft-hadoop/weft/client/internal/checks"
+	"github.com/weft-hadoop/weft/client/internal/copyjob"
+	"github.com/weft-hadoop/weft/client/internal/diff"
+	"github.com/weft-hadoop/weft/client/internal/dirtyrows"
+	"github.com/weft-hadoop/weft/client/internal/position"
+	"github.com/weft-hadoop/weft/client/internal/verification"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -38,7 +45,7 @@ func (c *call) apiDescription(*struct{}) (jsonObject, error) {
 	}, nil
 }
 
-func (o operation) describe(schemas *apiSchemas) jsonObject {
+func (o apiOperation) describe(schemas *apiSchemas) jsonObject {
 	asJSON := func(schema jsonObject) jsonObject {
 		return jsonObject{"application/json": jsonObject{"schema": schema}}
 	}
@@ -109,7 +116,24 @@ type apiSchemas struct {
 	names  map[reflect.Type]string
 }
 
-// apiDiagnostic is what a client.Diagnostic marshals itself as.
+// schemaNames names the schemas of the types whose Go names say too little without their packages. Generated clients have these
+// names, so they must not change.
+var schemaNames = map[reflect.Type]string{
+	reflect.TypeFor[checks.Report]():       "CheckReport",
+	reflect.TypeFor[dirtyrows.Group]():     "DirtyGroup",
+	reflect.TypeFor[dirtyrows.Replayed]():  "DirtyReplay",
+	reflect.TypeFor[dirtyrows.Rows]():      "DirtyRows",
+	reflect.TypeFor[dirtyrows.Table]():     "DirtyTable",
+	reflect.TypeFor[position.History]():    "PositionHistory",
+	reflect.TypeFor[position.Start]():      "StartPosition",
+	reflect.TypeFor[diff.Table]():          "TableDiff",
+	reflect.TypeFor[verification.Table]():  "TableVerification",
+	reflect.TypeFor[verification.Result](): "Verification",
+	reflect.TypeFor[copyjob.Job]():         "Copy",
+	reflect.TypeFor[accept.Question]():     "client.Question",
+}
+
+// apiDiagnostic is what a diag.Diagnostic marshals itself as.
 type apiDiagnostic struct {
 	Code     string         `json:"code"`
 	Severity string         `json:"severity" doc:"error, warning or note."`
@@ -127,7 +151,7 @@ func (s *apiSchemas) of(t reflect.Type) jsonObject {
 	switch zero := reflect.Zero(t); {
 	case t.Kind() == reflect.Pointer:
 		return s.of(t.Elem())
-	case t == reflect.TypeFor[client.Diagnostic]():
+	case t == reflect.TypeFor[diag.Diagnostic]():
 		return s.of(reflect.TypeFor[apiDiagnostic]())
 	case t == reflect.TypeFor[plugins.Advice]():
 		return s.of(reflect.TypeFor[[]plugins.AdvicePart]())
@@ -150,7 +174,7 @@ func (s *apiSchemas) of(t reflect.Type) jsonObject {
 	}
 	if s.names[t] == "" {
 		name := strings.TrimPrefix(t.Name(), "api")
-		if name = strings.ToUpper(name[:min(1, len(name))]) + name[min(1, len(name)):]; s.byName[name] != nil || name == "" {
+		if name = cmp.Or(schemaNames[t], strings.ToUpper(name[:min(1, len(name))])+name[min(1, len(name)):]); s.byName[name] != nil || name == "" {
 			name = path.Base(t.PkgPath()) + "." + cmp.Or(name, strconv.Itoa(len(s.names)))
 		}
 		members, required := jsonObject{}, []string{}

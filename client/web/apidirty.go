@@ -1,12 +1,12 @@
 package web
 
 import (
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/dirtyrows"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-func apiDirtyOperations() []operation {
-	return []operation{
+func apiDirtyOperations() []apiOperation {
+	return []apiOperation{
 		newOperation("GET /runs/{id}/dirty", "listDirtyGroups", editors, shows, (*call).apiDirtyGroups, "Count the dirty rows by table, column and code. The answer has no values."),
 		newOperation("GET /runs/{id}/dirty/rows", "listDirtyRows", editors, shows, (*call).apiDirtyRows, "Show dirty rows with their values."),
 		newOperation("GET /runs/{id}/dirty/export", "exportDirtyRows", editors, shows, (*call).apiExportDirty, "Download all dirty rows with their values."),
@@ -16,9 +16,9 @@ func apiDirtyOperations() []operation {
 }
 
 type apiDirtyGroups struct {
-	RunID  string              `json:"run_id"`
-	Dirty  int64               `json:"rows_dirty"`
-	Groups []client.DirtyGroup `json:"groups"`
+	RunID  string            `json:"run_id"`
+	Dirty  int64             `json:"rows_dirty"`
+	Groups []dirtyrows.Group `json:"groups"`
 }
 
 func (c *call) apiDirtyGroups(in *apiRunTableInput) (*apiDirtyGroups, error) {
@@ -27,7 +27,7 @@ func (c *call) apiDirtyGroups(in *apiRunTableInput) (*apiDirtyGroups, error) {
 		return nil, err
 	}
 	out := &apiDirtyGroups{RunID: run.ID}
-	out.Groups, err = run.DirtyGroups(c.ctx)
+	out.Groups, err = dirtyrows.Groups(c.ctx, run)
 	for _, group := range out.Groups {
 		out.Dirty += group.Rows
 	}
@@ -41,8 +41,8 @@ type apiDirtyInput struct {
 	Column string          `query:"column" doc:"Only the rows that were refused for this column."`
 }
 
-func (in *apiDirtyInput) options(limit int) client.DirtyOptions {
-	o := client.DirtyOptions{Limit: limit, Code: in.Code}
+func (in *apiDirtyInput) options(limit int) dirtyrows.Options {
+	o := dirtyrows.Options{Limit: limit, Code: in.Code}
 	if in.Column != "" {
 		o.Column = &in.Column
 	}
@@ -54,17 +54,17 @@ type apiDirtyRowsInput struct {
 	Limit int `query:"limit" range:"1,1000" default:"20" doc:"The largest number of rows."`
 }
 
-func (c *call) apiDirtyRows(in *apiDirtyRowsInput) (*client.DirtyRows, error) {
+func (c *call) apiDirtyRows(in *apiDirtyRowsInput) (*dirtyrows.Rows, error) {
 	run, err := c.findRunInput(in.apiRunInput, in.Table)
 	if err != nil {
 		return nil, err
 	}
-	return run.Dirty(c.ctx, in.options(in.Limit))
+	return dirtyrows.List(c.ctx, run, in.options(in.Limit))
 }
 
 type apiExportInput struct {
 	apiDirtyInput
-	Format client.DirtyFormat `query:"format" values:"jsonl,csv" default:"jsonl" doc:"jsonl is exact. csv is for spreadsheets, and takes the rows of one table."`
+	Format dirtyrows.Format `query:"format" values:"jsonl,csv" default:"jsonl" doc:"jsonl is exact. csv is for spreadsheets, and takes the rows of one table."`
 }
 
 type apiExport struct{}
@@ -77,10 +77,10 @@ func (c *call) apiExportDirty(in *apiExportInput) (apiExport, error) {
 		return apiExport{}, err
 	}
 	mediaType := "application/jsonl"
-	if in.Format == client.DirtySpreadsheet {
+	if in.Format == dirtyrows.Spreadsheet {
 		mediaType = "text/csv"
 	}
-	return apiExport{}, c.stream(mediaType, func(w *startedWriter) error { return run.WriteDirty(c.ctx, w, in.Format, in.options(0)) })
+	return apiExport{}, c.stream(mediaType, func(w *startedWriter) error { return dirtyrows.Write(c.ctx, run, w, in.Format, in.options(0)) })
 }
 
 type apiReplayInput struct {
@@ -88,10 +88,10 @@ type apiReplayInput struct {
 	Table string `json:"table" doc:"The table, if several have dirty rows."`
 }
 
-func (c *call) apiReplayDirty(in *apiReplayInput) (*client.DirtyReplay, error) {
+func (c *call) apiReplayDirty(in *apiReplayInput) (*dirtyrows.Replayed, error) {
 	run, err := c.findRunInput(in.apiRunInput, in.Table)
 	if err != nil {
 		return nil, err
 	}
-	return c.replayDirty(run, client.DirtyOptions{})
+	return c.replayDirty(run, dirtyrows.Options{})
 }

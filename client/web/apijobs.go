@@ -9,13 +9,22 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/checks"
+	"github.com/weft-hadoop/weft/client/internal/copyjob"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/outline"
+	"github.com/weft-hadoop/weft/client/internal/planning"
+	"github.com/weft-hadoop/weft/client/internal/position"
 	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-func apiJobOperations() []operation {
-	return []operation{
+func apiJobOperations() []apiOperation {
+	return []apiOperation{
 		newOperation("GET /jobs", "listJobs", viewers, shows, (*call).apiListJobs, "List the job files."),
 		newOperation("GET /jobs/{file}", "getJob", editors, edits, (*call).apiGetJob, "Read a job file. A mark such as ***hidden-1*** stands for each secret in clear text."),
 		newOperation("PUT /jobs/{file}", "saveJob", editors, edits, (*call).apiSaveJob, "Save a job file, also one with mistakes. Marks keep their secrets while the server is the same."),
@@ -103,10 +112,10 @@ func (c *call) apiGetJob(in *apiFile) (*apiJobFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.client.Summarize(in.File, content) == nil { // such as a site file
+	if jobload.Summarize(c.client, in.File, content) == nil { // such as a site file
 		return nil, c.refusal(http.StatusUnprocessableEntity, "api.noJobFile", "", in.File)
 	}
-	_, text, err := c.client.OpenDraft(in.File, content)
+	_, text, err := draft.Open(c.client, in.File, content)
 	if err != nil {
 		return nil, err
 	}
@@ -128,17 +137,17 @@ func (c *call) apiSaveJob(in *apiSaveInput) (*apiSavedJob, error) {
 	if err := c.checkJobName(in.File); err != nil {
 		return nil, err
 	}
-	draft, _ := c.client.NewDraft()
+	edited, _ := draft.New(c.client)
 	if in.Version != "" {
 		content, err := c.readJobVersion(in.File, in.Version)
 		if err != nil {
 			return nil, err
 		}
-		if draft, _, err = c.client.OpenDraft(in.File, content); err != nil {
+		if edited, _, err = draft.Open(c.client, in.File, content); err != nil {
 			return nil, err
 		}
 	}
-	err := c.saveDraft(draft, in.File, draft.Read(in.Text))
+	err := c.saveDraft(edited, in.File, edited.Read(in.Text))
 	if errors.Is(err, fs.ErrExist) && in.Version == "" {
 		return nil, c.refusal(http.StatusConflict, "api.exists", "api.existsHint", in.File)
 	} else if errors.Is(err, fs.ErrExist) {
@@ -146,7 +155,7 @@ func (c *call) apiSaveJob(in *apiSaveInput) (*apiSavedJob, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	return &apiSavedJob{in.File, c.seenDigest(draft.Stored())}, nil
+	return &apiSavedJob{in.File, c.seenDigest(edited.Stored())}, nil
 }
 
 // apiJobInput names a job.
@@ -170,7 +179,7 @@ type apiOnceInput struct {
 	Prune   bool     `json:"prune" doc:"Drop the tables and columns that weft has created, and that the source has lost."`
 }
 
-func (c *call) loadJobInput(in apiJobInput, r apiOnceInput) (*client.Job, error) {
+func (c *call) loadJobInput(in apiJobInput, r apiOnceInput) (*jobload.Job, error) {
 	text, err := c.textOfInput(in)
 	if err != nil {
 		return nil, err
@@ -178,12 +187,12 @@ func (c *call) loadJobInput(in apiJobInput, r apiOnceInput) (*client.Job, error)
 	file, o := c.loadOptions(in, text)
 	o.From, o.Until, o.AcceptDeleted = r.From, r.Until, r.AcceptDeleted
 	o.Rebuild, o.Prune = r.Rebuild, r.Prune
-	return c.client.Load(file, o)
+	return jobload.Load(c.client, file, o)
 }
 
-func (c *call) loadOptions(in apiJobInput, text []byte) (file string, _ client.LoadOptions) {
+func (c *call) loadOptions(in apiJobInput, text []byte) (file string, _ jobload.Options) {
 	return filepath.Join(c.jobs.Name(), cmp.Or(in.File, "job.json")),
-		client.LoadOptions{Text: append([]byte{}, text...), Params: in.Params, Secrets: in.Secrets, Dialect: in.Dialect, Strict: in.Strict,
+		jobload.Options{Text: append([]byte{}, text...), Params: in.Params, Secrets: in.Secrets, Dialect: in.Dialect, Strict: in.Strict,
 			Now: c.loadOptionsFor(in.File, nil).Now}
 }
 
@@ -202,13 +211,13 @@ func (c *call) textOfInput(in apiJobInput) (text []byte, err error) {
 	if in.Text == "" {
 		return text, nil
 	}
-	draft, _ := c.client.NewDraft()
+	edited, _ := draft.New(c.client)
 	if in.File != "" {
-		if draft, _, err = c.client.OpenDraft(in.File, text); err != nil {
+		if edited, _, err = draft.Open(c.client, in.File, text); err != nil {
 			return nil, err
 		}
 	}
-	return draft.Reveal(draft.Read(in.Text))
+	return edited.Reveal(edited.Read(in.Text))
 }
 
 type apiTableInput struct {
@@ -226,25 +235,25 @@ type apiCheckInput struct {
 	Connect bool `json:"connect" doc:"Also ask the source, the target and the cluster."`
 }
 
-func (c *call) apiCheck(in *apiCheckInput) (*client.CheckReport, error) {
+func (c *call) apiCheck(in *apiCheckInput) (*checks.Report, error) {
 	if in.Table != "" && !in.Connect {
 		return nil, c.refusal(http.StatusBadRequest, "api.needs", "", "table", "connect")
 	}
 	j, err := c.loadJobInput(in.apiJobInput, in.apiOnceInput)
 	if p := c.problemOf(err); p != nil && p.Diagnostics != nil {
-		return &client.CheckReport{Checks: []client.CheckResult{}, Diagnostics: p.Diagnostics, ExitCode: p.ExitCode}, nil
+		return &checks.Report{Checks: []backend.CheckResult{}, Diagnostics: p.Diagnostics, ExitCode: p.ExitCode}, nil
 	} else if p != nil {
 		return nil, err
 	}
-	return c.client.Check(c.ctx, j.WithTable(in.Table), client.CheckOptions{Connect: in.Connect})
+	return checks.Job(c.ctx, c.client, j.WithTable(in.Table), checks.Options{Connect: in.Connect})
 }
 
-func (c *call) apiPlan(in *apiPlanInput) (*client.Plan, error) {
+func (c *call) apiPlan(in *apiPlanInput) (*planning.Plan, error) {
 	j, err := c.loadJobInput(in.apiJobInput, in.apiOnceInput)
 	if err != nil {
 		return nil, err
 	}
-	return c.client.Plan(c.ctx, j.WithTable(in.Table))
+	return planning.Make(c.ctx, c.client, j.WithTable(in.Table))
 }
 
 type apiPreviewInput struct {
@@ -252,59 +261,60 @@ type apiPreviewInput struct {
 	Table string `json:"table" doc:"The name of a table of the source. A job with many tables needs it."`
 }
 
-func (c *call) apiPreview(in *apiPreviewInput) (*client.Preview, error) {
+func (c *call) apiPreview(in *apiPreviewInput) (*outline.Preview, error) {
 	text, err := c.textOfInput(in.apiJobInput)
 	if err != nil {
 		return nil, err
 	}
-	outline, err := c.client.LoadOutline(c.loadOptions(in.apiJobInput, text))
+	file, options := c.loadOptions(in.apiJobInput, text)
+	loaded, err := outline.Load(c.client, file, options)
 	switch {
 	case err != nil:
 		return nil, err
-	case outline.IsSingle && in.Table != "":
+	case loaded.IsSingle && in.Table != "":
 		return nil, c.refusal(http.StatusBadRequest, "api.needs", "", "table", "job.content[0].tables")
-	case outline.IsSingle:
-		return c.client.Preview(c.ctx, outline, nil)
+	case loaded.IsSingle:
+		return outline.ShortPreview(c.ctx, c.client, loaded, nil)
 	case in.Table == "":
 		return nil, c.refusal(http.StatusBadRequest, "api.missing", "", "table")
 	}
-	catalogue, err := c.client.Catalogue(c.ctx, outline)
+	catalogue, err := outline.ListCatalogue(c.ctx, c.client, loaded)
 	if err != nil {
 		return nil, err
 	}
-	tables, err := catalogue.Tables(outline)
+	list, err := catalogue.Tables(loaded)
 	if err != nil {
 		return nil, err
 	}
-	i := slices.IndexFunc(tables, func(t client.SourceTable) bool { return t.Label == in.Table })
+	i := slices.IndexFunc(list, func(t tables.Assigned) bool { return t.Label == in.Table })
 	if i < 0 {
 		return nil, c.refusal(http.StatusNotFound, "api.noTable", "", in.Table)
 	}
-	return c.client.Preview(c.ctx, outline, &tables[i])
+	return outline.ShortPreview(c.ctx, c.client, loaded, &list[i])
 }
 
 type apiPositionsInput struct {
-	Backend client.Backend `query:"backend" values:"local,yarn,kubernetes" default:"local" doc:"Each back end has its own positions."`
-	Jobs    []string       `query:"job" doc:"Only the jobs with these names."`
+	Backend operation.Backend `query:"backend" values:"local,yarn,kubernetes" default:"local" doc:"Each back end has its own positions."`
+	Jobs    []string          `query:"job" doc:"Only the jobs with these names."`
 }
 
 type apiPositions struct {
-	Positions []client.Position `json:"positions"`
+	Positions []position.Position `json:"positions"`
 }
 
 func (c *call) apiListPositions(in *apiPositionsInput) (apiPositions, error) {
-	rows, err := c.client.Positions(c.ctx, in.Backend, in.Jobs...)
-	return apiPositions{append([]client.Position{}, rows...)}, err
+	rows, err := position.List(c.ctx, c.client, in.Backend, in.Jobs...)
+	return apiPositions{append([]position.Position{}, rows...)}, err
 }
 
 type apiPositionInput struct {
 	apiTableInput
-	Backend client.Backend `json:"backend" values:"local,yarn,kubernetes" doc:"Whose position; default local."`
+	Backend operation.Backend `json:"backend" values:"local,yarn,kubernetes" doc:"Whose position; default local."`
 }
 
 type apiNextPositions struct {
-	Job    string                   `json:"job"`
-	Tables []client.PositionHistory `json:"tables" doc:"One for each incremental table, also if the job has only one."`
+	Job    string             `json:"job"`
+	Tables []position.History `json:"tables" doc:"One for each incremental table, also if the job has only one."`
 }
 
 func (c *call) apiShowPosition(in *apiPositionInput) (*apiNextPositions, error) {
@@ -312,19 +322,19 @@ func (c *call) apiShowPosition(in *apiPositionInput) (*apiNextPositions, error) 
 	if err != nil {
 		return nil, err
 	}
-	on := cmp.Or(in.Backend, client.Local)
-	if j = j.WithTable(in.Table); j.HasTables() {
-		list, err := c.client.PositionsOfTables(c.ctx, on, j)
+	on := cmp.Or(in.Backend, operation.Local)
+	if j = j.WithTable(in.Table); j.Spec.HasTables() {
+		list, err := position.OfTables(c.ctx, c.client, on, j)
 		return &apiNextPositions{j.Name, list}, err
 	}
-	one, err := c.client.PositionOf(c.ctx, on, j)
+	one, err := position.Of(c.ctx, c.client, on, j)
 	if err != nil {
 		return nil, err
 	}
-	return &apiNextPositions{j.Name, []client.PositionHistory{*one}}, nil
+	return &apiNextPositions{j.Name, []position.History{*one}}, nil
 }
 
-// apiCopyInput has the fields of client.CopyOptions, in their order. So the compiler finds one that is missing.
+// apiCopyInput has the fields of copyjob.Options, in their order. So the compiler finds one that is missing.
 type apiCopyInput struct {
 	Source          string            `json:"source" required:"true" doc:"A URL, a path, or a connection with a path after it."`
 	Target          string            `json:"target" required:"true" doc:"A URL, a path, or a connection with a path after it."`
@@ -385,7 +395,7 @@ type apiCopyInput struct {
 	SchemaOnly      bool              `json:"schema_only" doc:"Create the tables, and copy no rows."`
 	DataOnly        bool              `json:"data_only" doc:"In a sync, write only rows, into the tables that an application has created."`
 	Slots           int               `json:"slots" range:"1,10000" doc:"By default it suits the back end."`
-	Backend         client.Backend    `json:"backend" values:"local,yarn,kubernetes" doc:"Where the job is meant to run; default local."`
+	Backend         operation.Backend `json:"backend" values:"local,yarn,kubernetes" doc:"Where the job is meant to run; default local."`
 	Params          map[string]string `json:"params" doc:"The values of variables, as far as they are known."`
 }
 
@@ -396,7 +406,7 @@ type apiCopy struct {
 }
 
 func (c *call) apiBuildCopy(in *apiCopyInput) (*apiCopy, error) {
-	built, err := c.client.BuildCopy(c.ctx, client.CopyOptions(*in))
+	built, err := copyjob.Build(c.ctx, c.client, copyjob.Options(*in))
 	if err != nil {
 		return nil, err
 	}

@@ -7,14 +7,21 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/runlog"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/client/internal/verification"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/run/timeline"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-func apiRunOperations() []operation {
-	return []operation{
+func apiRunOperations() []apiOperation {
+	return []apiOperation{
 		newOperation("GET /runs", "listRuns", viewers, shows, (*call).apiListRuns, "List the runs, the newest first."),
 		newOperation("POST /runs", "startRun", operators, starts, (*call).apiStartRun, "Start or submit a run. With a run_id, a repeated request "+
 			"returns a run that is active or has succeeded, and continues one that has failed or was killed."),
@@ -41,11 +48,11 @@ func apiPage[T any](all []T, p apiPageInput) []T {
 }
 
 type apiRunsInput struct {
-	Search  string         `query:"q" doc:"Words in the job's name, the run id, the application id or the user."`
-	Job     string         `query:"job" doc:"The name of the job."`
-	State   string         `query:"state" values:"active,ACCEPTED,RUNNING,SUCCEEDED,FAILED,KILLED" doc:"active stands for ACCEPTED and RUNNING."`
-	Backend client.Backend `query:"backend" values:"local,yarn,kubernetes" doc:"By default both, if there is a cluster."`
-	Days    int            `query:"days" range:"1,36500" doc:"Only runs that have started in these last days."`
+	Search  string            `query:"q" doc:"Words in the job's name, the run id, the application id or the user."`
+	Job     string            `query:"job" doc:"The name of the job."`
+	State   string            `query:"state" values:"active,ACCEPTED,RUNNING,SUCCEEDED,FAILED,KILLED" doc:"active stands for ACCEPTED and RUNNING."`
+	Backend operation.Backend `query:"backend" values:"local,yarn,kubernetes" doc:"By default both, if there is a cluster."`
+	Days    int               `query:"days" range:"1,36500" doc:"Only runs that have started in these last days."`
 	apiPageInput
 }
 
@@ -67,8 +74,8 @@ func (c *call) apiListRuns(in *apiRunsInput) (apiRuns, error) {
 
 // apiRunInput names a run.
 type apiRunInput struct {
-	ID      string         `path:"id" doc:"A run id, or the id of an application on the cluster."`
-	Backend client.Backend `query:"backend" values:"local,yarn,kubernetes" doc:"Where to look. By default in both places."`
+	ID      string            `path:"id" doc:"A run id, or the id of an application on the cluster."`
+	Backend operation.Backend `query:"backend" values:"local,yarn,kubernetes" doc:"Where to look. By default in both places."`
 }
 
 // apiRunTableInput names some tables of a run.
@@ -81,8 +88,8 @@ type apiValuesInput struct {
 	Values bool `query:"values" doc:"Also show values of rows, in causes and examples."`
 }
 
-func (c *call) findRunInput(in apiRunInput, table string) (*client.Run, error) {
-	run, err := c.client.Find(c.ctx, in.ID, client.FindOptions{Backend: in.Backend})
+func (c *call) findRunInput(in apiRunInput, table string) (*runhandle.Run, error) {
+	run, err := runhandle.Find(c.ctx, c.client, in.ID, runhandle.FindOptions{Backend: in.Backend})
 	if p := c.problemOf(err); p != nil && p.Code == errcode.NoHadoopConf {
 		return nil, &statusError{http.StatusNotFound, p}
 	} else if p != nil || table == "" {
@@ -92,21 +99,21 @@ func (c *call) findRunInput(in apiRunInput, table string) (*client.Run, error) {
 }
 
 type apiRun struct {
-	RunID     string         `json:"run_id"`
-	Backend   client.Backend `json:"backend"`
-	State     client.State   `json:"state" doc:"ACCEPTED, RUNNING, VERIFYING or COMMITTING; in the end SUCCEEDED, FAILED or KILLED."`
-	StartedBy string         `json:"started_by,omitempty" doc:"Who has started it through the server of a team."`
-	Progress  *client.Status `json:"progress,omitempty" doc:"Set while the run is active."`
-	Result    *client.Result `json:"result,omitempty" doc:"Set when the run has ended."`
+	RunID     string            `json:"run_id"`
+	Backend   operation.Backend `json:"backend"`
+	State     job.State         `json:"state" doc:"ACCEPTED, RUNNING, VERIFYING or COMMITTING; in the end SUCCEEDED, FAILED or KILLED."`
+	StartedBy string            `json:"started_by,omitempty" doc:"Who has started it through the server of a team."`
+	Progress  *backend.Status   `json:"progress,omitempty" doc:"Set while the run is active."`
+	Result    *job.Result       `json:"result,omitempty" doc:"Set when the run has ended."`
 }
 
-func (c *call) describeRun(run *client.Run, values bool) (*apiRun, error) {
+func (c *call) describeRun(run *runhandle.Run, values bool) (*apiRun, error) {
 	status, err := run.Status(c.ctx)
 	if err != nil {
 		return nil, err
 	}
 	if !values {
-		status = client.StatusWithoutValues(status)
+		status = runhandle.StatusWithoutValues(status)
 	}
 	status = forUser(c, status)
 	by := ""
@@ -118,22 +125,22 @@ func (c *call) describeRun(run *client.Run, values bool) (*apiRun, error) {
 	if status.Result != nil {
 		return &apiRun{run.ID, run.Backend, status.Result.State, by, nil, status.Result}, nil
 	}
-	return &apiRun{run.ID, run.Backend, client.State(status.State), by, status, nil}, nil
+	return &apiRun{run.ID, run.Backend, job.State(status.State), by, status, nil}, nil
 }
 
 type apiStartInput struct {
 	apiJobInput
 	apiOnceInput
-	Backend       client.Backend `json:"backend" values:"local,yarn,kubernetes" doc:"Where it runs; default local."`
-	RunID         string         `json:"run_id" doc:"Names the run, so that a repeated request moves no row twice. The default is a new id."`
-	NoAttach      bool           `json:"no_attach" doc:"Refuse a run_id that exists."`
-	Again         string         `json:"again" doc:"Run a run_id that has succeeded once more for each new key."`
-	AcceptChanged bool           `json:"accept_changed" doc:"Take a changed job under an old run_id. What the run has written is removed."`
-	GiveUp        string         `json:"give_up" doc:"The id of another run that has not ended. Its rows stay in the target."`
-	LogicalDate   string         `json:"logical_date" doc:"The date or time for which a scheduler runs the job. The run overwrites no rows of a later one."`
-	AllowOlder    bool           `json:"allow_older" doc:"Let the run overwrite the rows of a newer load."`
-	NoCheck       bool           `json:"no_check" doc:"Skip the check of source, target and cluster."`
-	AppendAgain   bool           `json:"append_again" doc:"Start a job that adds rows without a run_id, although an earlier run has added some."`
+	Backend       operation.Backend `json:"backend" values:"local,yarn,kubernetes" doc:"Where it runs; default local."`
+	RunID         string            `json:"run_id" doc:"Names the run, so that a repeated request moves no row twice. The default is a new id."`
+	NoAttach      bool              `json:"no_attach" doc:"Refuse a run_id that exists."`
+	Again         string            `json:"again" doc:"Run a run_id that has succeeded once more for each new key."`
+	AcceptChanged bool              `json:"accept_changed" doc:"Take a changed job under an old run_id. What the run has written is removed."`
+	GiveUp        string            `json:"give_up" doc:"The id of another run that has not ended. Its rows stay in the target."`
+	LogicalDate   string            `json:"logical_date" doc:"The date or time for which a scheduler runs the job. The run overwrites no rows of a later one."`
+	AllowOlder    bool              `json:"allow_older" doc:"Let the run overwrite the rows of a newer load."`
+	NoCheck       bool              `json:"no_check" doc:"Skip the check of source, target and cluster."`
+	AppendAgain   bool              `json:"append_again" doc:"Start a job that adds rows without a run_id, although an earlier run has added some."`
 }
 
 func (c *call) apiStartRun(in *apiStartInput) (*apiRun, error) {
@@ -157,7 +164,7 @@ func (c *call) apiStartRun(in *apiStartInput) (*apiRun, error) {
 		return nil, err
 	}
 	wishes := startWishes{hasOwnRows: len(in.Params) > 0 || in.From+in.Until != "", appendsAgain: in.AppendAgain}
-	run, err := c.checkedStart(in.File, j, client.StartOptions{Backend: in.Backend, RunID: in.RunID, NoAttach: in.NoAttach, Again: in.Again,
+	run, err := c.checkedStart(in.File, j, start.Options{Backend: in.Backend, RunID: in.RunID, NoAttach: in.NoAttach, Again: in.Again,
 		AcceptChanged: in.AcceptChanged, GiveUp: in.GiveUp, LogicalDate: in.LogicalDate, AllowOlder: in.AllowOlder, NoCheck: in.NoCheck}, wishes)
 	if err != nil {
 		return nil, err
@@ -166,11 +173,11 @@ func (c *call) apiStartRun(in *apiStartInput) (*apiRun, error) {
 }
 
 // describeStarted names a run also if its status cannot be read. After an error the caller would start another.
-func (c *call) describeStarted(run *client.Run) *apiRun {
+func (c *call) describeStarted(run *runhandle.Run) *apiRun {
 	if described, err := c.describeRun(run, false); err == nil {
 		return described
 	}
-	return &apiRun{RunID: run.ID, Backend: run.Backend, State: client.Accepted}
+	return &apiRun{RunID: run.ID, Backend: run.Backend, State: job.StateAccepted}
 }
 
 type apiStatusInput struct {
@@ -187,7 +194,7 @@ func (c *call) apiGetRun(in *apiStatusInput) (*apiRun, error) {
 	if in.Wait > 0 {
 		ctx, cancel := context.WithTimeout(c.ctx, time.Duration(in.Wait)*time.Second)
 		defer cancel()
-		if _, err := run.Wait(ctx, client.WaitOptions{}); err != nil && ctx.Err() == nil {
+		if _, err := run.Wait(ctx, runhandle.WaitOptions{}); err != nil && ctx.Err() == nil {
 			return nil, err
 		}
 	}
@@ -198,13 +205,13 @@ type apiRunTablesInput struct {
 	apiRunTableInput
 	apiValuesInput
 	apiPageInput
-	States []client.State `query:"state" values:"ACCEPTED,RUNNING,SUCCEEDED,FAILED,KILLED" doc:"Only the tables in these states."`
+	States []job.State `query:"state" values:"ACCEPTED,RUNNING,SUCCEEDED,FAILED,KILLED" doc:"Only the tables in these states."`
 }
 
 type apiRunTables struct {
-	RunID  string               `json:"run_id"`
-	Tables []client.TableStatus `json:"tables"`
-	Total  int                  `json:"total" doc:"The number of tables on all pages."`
+	RunID  string                  `json:"run_id"`
+	Tables []runhandle.TableStatus `json:"tables"`
+	Total  int                     `json:"total" doc:"The number of tables on all pages."`
 }
 
 func (c *call) apiRunTables(in *apiRunTablesInput) (*apiRunTables, error) {
@@ -216,17 +223,17 @@ func (c *call) apiRunTables(in *apiRunTablesInput) (*apiRunTables, error) {
 	if err != nil {
 		return nil, err
 	}
-	tables = slices.DeleteFunc(tables, func(t client.TableStatus) bool { return in.States != nil && !slices.Contains(in.States, t.State) })
+	tables = slices.DeleteFunc(tables, func(t runhandle.TableStatus) bool { return in.States != nil && !slices.Contains(in.States, t.State) })
 	shown := apiPage(tables, in.apiPageInput)
 	for i := range shown {
 		if !in.Values {
-			shown[i].Result = client.ResultWithoutValues(shown[i].Result)
+			shown[i].Result = runhandle.ResultWithoutValues(shown[i].Result)
 		}
 	}
 	return &apiRunTables{run.ID, forUser(c, shown), len(tables)}, nil
 }
 
-func (c *call) apiHistory(in *apiRunInput) (*client.History, error) {
+func (c *call) apiHistory(in *apiRunInput) (*timeline.History, error) {
 	run, err := c.findRunInput(*in, "")
 	if err != nil {
 		return nil, err
@@ -235,7 +242,7 @@ func (c *call) apiHistory(in *apiRunInput) (*client.History, error) {
 	return forUser(c, history), err
 }
 
-func (c *call) apiSettings(in *apiRunInput) (*client.Spec, error) {
+func (c *call) apiSettings(in *apiRunInput) (*job.Spec, error) {
 	run, err := c.findRunInput(*in, "")
 	if err != nil {
 		return nil, err
@@ -261,7 +268,7 @@ func (c *call) apiLogs(in *apiLogsInput) (apiText, error) {
 		return apiText{}, err
 	}
 	return apiText{}, c.stream("text/plain", func(w *startedWriter) error {
-		return run.Logs(c.ctx, w, client.LogOptions{Container: in.Container, Failed: in.Failed, Grep: in.Grep, NoValues: !in.Values})
+		return runlog.Write(c.ctx, run, w, runlog.Options{Container: in.Container, Failed: in.Failed, Grep: in.Grep, NoValues: !in.Values})
 	})
 }
 
@@ -279,7 +286,7 @@ func (c *call) apiKill(in *apiKillInput) (*apiRun, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &apiRun{run.ID, run.Backend, result.State, "", nil, forUser(c, client.ResultWithoutValues(result))}, nil
+	return &apiRun{run.ID, run.Backend, result.State, "", nil, forUser(c, runhandle.ResultWithoutValues(result))}, nil
 }
 
 type apiResumeInput struct {
@@ -305,7 +312,7 @@ func (c *call) apiResume(in *apiResumeInput) (*apiRun, error) {
 	if err != nil {
 		return nil, err
 	}
-	run, err = c.resume(run, client.ResumeOptions{ErrorLimit: in.ErrorLimit, ErrorPercentage: in.ErrorPercentage, MemoryMiB: in.MemoryMiB,
+	run, err = c.resume(run, start.ResumeOptions{ErrorLimit: in.ErrorLimit, ErrorPercentage: in.ErrorPercentage, MemoryMiB: in.MemoryMiB,
 		Consistency: in.Consistency, FromScratch: in.FromScratch, AcceptDeleted: in.AcceptDeleted, NoCheck: in.NoCheck})
 	if err != nil {
 		return nil, err
@@ -319,12 +326,12 @@ type apiVerifyInput struct {
 	Values bool   `json:"values" doc:"Also show the rows that differ."`
 }
 
-func (c *call) apiVerify(in *apiVerifyInput) (*client.Verification, error) {
+func (c *call) apiVerify(in *apiVerifyInput) (*verification.Result, error) {
 	run, err := c.findRunInput(in.apiRunInput, in.Table)
 	if err != nil {
 		return nil, err
 	}
-	v, err := run.Verify(c.ctx)
+	v, err := verification.Verify(c.ctx, run)
 	if err == nil && !in.Values {
 		v = v.WithoutValues()
 	}

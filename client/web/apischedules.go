@@ -5,13 +5,13 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 )
 
-func apiScheduleOperations() []operation {
-	return []operation{
+func apiScheduleOperations() []apiOperation {
+	return []apiOperation{
 		newOperation("GET /schedules", "listSchedules", viewers, shows, (*call).apiListSchedules, "List the schedules of a team's server."),
 		newOperation("GET /schedules/{file}", "getSchedule", viewers, shows, (*call).apiGetSchedule,
 			"Show the schedule of a job file, with its planned and recent runs."),
@@ -158,14 +158,14 @@ func (c *call) apiSetSchedule(in *apiSetScheduleInput) (*apiSchedule, error) {
 	if _, err := c.readJobVersion(in.File, ""); err != nil {
 		return nil, err
 	}
-	o := client.ScheduleOptions{Scheduler: client.Server, At: in.At, Zone: in.Zone, Submit: in.Submit, Params: in.Params}
+	o := schedules.Options{Scheduler: schedules.Server, At: in.At, Zone: in.Zone, Submit: in.Submit, Params: in.Params}
 	if old := c.team.dispatcher.Job(in.File).Schedule; old != nil { // only weft schedule sets these
 		o.Dialect, o.Strict = old.Dialect, old.Strict
 	}
 	if err := c.recordBody(in.File + " at=" + in.At + " zone=" + in.Zone); err != nil {
 		return nil, err
 	}
-	if _, err := c.client.InstallSchedule(c.ctx, filepath.Join(c.jobs.Name(), in.File), o); err != nil {
+	if _, err := schedules.Install(c.ctx, c.client, filepath.Join(c.jobs.Name(), in.File), o); err != nil {
 		return nil, err
 	}
 	return c.apiGetSchedule(&in.apiFile)
@@ -185,7 +185,7 @@ func (c *call) apiRemoveSchedule(in *apiFile) (out apiRemovedSchedule, err error
 	if err := c.checkJobName(in.File); err != nil {
 		return out, err
 	}
-	out.Removed, err = c.client.RemoveSchedule(c.ctx, filepath.Join(c.jobs.Name(), in.File))
+	out.Removed, err = schedules.Remove(c.ctx, c.client, filepath.Join(c.jobs.Name(), in.File))
 	if err != nil {
 		return out, err
 	}

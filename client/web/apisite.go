@@ -4,12 +4,14 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/checks"
+	"github.com/weft-hadoop/weft/client/internal/connect"
+	"github.com/weft-hadoop/weft/client/internal/connections"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-func apiSiteOperations() []operation {
-	return []operation{
+func apiSiteOperations() []apiOperation {
+	return []apiOperation{
 		newOperation("GET /plugins", "listPlugins", viewers, shows, (*call).apiListPlugins, "List the plugins, without their settings."),
 		newOperation("GET /plugins/{name}", "getPlugin", viewers, shows, (*call).apiGetPlugin, "Describe a plugin and all its settings."),
 		newOperation("GET /connections", "listConnections", editors, shows, (*call).apiListConnections, "List the named connections. A password is only a reference."),
@@ -43,26 +45,26 @@ func (c *call) apiGetPlugin(in *apiName) (*plugins.Description, error) {
 }
 
 type apiConnections struct {
-	Connections []client.Connection `json:"connections"`
+	Connections []connections.Connection `json:"connections"`
 }
 
 func (c *call) apiListConnections(*struct{}) (apiConnections, error) {
-	return apiConnections{c.client.Connections()}, nil
+	return apiConnections{connections.List(c.client)}, nil
 }
 
 // refuseUnknownConnection also keeps the client from taking a name for a URL or a path.
 func (c *call) refuseUnknownConnection(name string) error {
-	if slices.ContainsFunc(c.client.Connections(), func(known client.Connection) bool { return known.Name == name }) {
+	if slices.ContainsFunc(connections.List(c.client), func(known connections.Connection) bool { return known.Name == name }) {
 		return nil
 	}
 	return c.refusal(http.StatusNotFound, "api.noConnection", "api.listHint", name, apiRoot+"/connections")
 }
 
-func (c *call) apiTestConnection(in *apiName) (*client.CheckReport, error) {
+func (c *call) apiTestConnection(in *apiName) (*checks.Report, error) {
 	if err := c.refuseUnknownConnection(in.Name); err != nil {
 		return nil, err
 	}
-	return c.client.TestConnections(c.ctx, in.Name)
+	return connections.Test(c.ctx, c.client, in.Name)
 }
 
 type apiSchemaInput struct {
@@ -82,6 +84,6 @@ func (c *call) apiListTables(in *apiSchemaInput) (out apiTables, err error) {
 	if in.Schema != "" {
 		where += "/" + in.Schema + "/"
 	}
-	out.Tables, err = c.client.Tables(c.ctx, where)
+	out.Tables, err = connect.Tables(c.ctx, c.client, where)
 	return out, err
 }

@@ -8,7 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 )
 
@@ -134,11 +137,11 @@ func TestBackFillAsksTheLedgerBeforeItStarts(t *testing.T) {
 			s.exec(s.from, "DROP TABLE orders; ALTER TABLE later RENAME TO orders")
 
 			// The scheduler does not know of this load.
-			j, err := u.client.Load(file, client.LoadOptions{Now: s.planned})
+			j, err := jobload.Load(u.client, file, jobload.Options{Now: s.planned})
 			failOn(t, err)
-			run, err := u.client.Start(t.Context(), j, client.StartOptions{Backend: client.Local, LogicalDate: s.planned.Format(time.RFC3339)})
+			run, err := start.Job(t.Context(), u.client, j, start.Options{Backend: operation.Local, LogicalDate: s.planned.Format(time.RFC3339)})
 			failOn(t, err)
-			_, err = run.Wait(t.Context(), client.WaitOptions{})
+			_, err = run.Wait(t.Context(), runhandle.WaitOptions{})
 			failOn(t, err)
 			s.wantRows("orders", 1)
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/client/internal/connections"
 	"github.com/weft-hadoop/weft/internal/ui/page"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -38,7 +39,7 @@ func (u *testUI) wantSecrets(want string) {
 func TestPasswordOfAConnectionStaysWithItsServer(t *testing.T) {
 	u := newTestUI(t)
 	u.saveConnection("password", "HUSH-1").want(303)
-	reference := u.client.Connections()[0].Password
+	reference := connections.List(u.client)[0].Password
 	u.get("/connections/form?name=shop").want(200, `value="127.0.0.1"`, `value="etl"`).lacks("HUSH")
 	for _, only := range []string{"", "test", "save"} {
 		u.saveConnection("only", only, "existing", "shop", "port", "2").want(400, "belongs to another server")
@@ -46,11 +47,11 @@ func TestPasswordOfAConnectionStaysWithItsServer(t *testing.T) {
 		u.saveConnection("only", only, "port", "2", "password", reference).want(400, "belongs to another server")
 	}
 	u.saveConnection("existing", "shop", "password", "HUSH-2").want(303)
-	if u.wantSecrets("HUSH-2\n"); u.client.Connections()[0].Password != reference {
+	if u.wantSecrets("HUSH-2\n"); connections.List(u.client)[0].Password != reference {
 		t.Error("a failed run would not find the corrected password")
 	}
 	u.saveConnection("existing", "shop", "port", "2", "password", "HUSH-3").want(303)
-	if u.wantSecrets("HUSH-3\n"); u.client.Connections()[0].Password == reference {
+	if u.wantSecrets("HUSH-3\n"); connections.List(u.client)[0].Password == reference {
 		t.Error("an old run would send the new password to the old server")
 	}
 	u.post("/connections/shop/remove", nil).want(303)
@@ -72,7 +73,7 @@ func TestWrongConnectionsAreNotSaved(t *testing.T) {
 	u := newTestUI(t, withSite(t, `{"connections": {"shared": {"url": "mysql://etl@127.0.0.1:1/shop"}}}`))
 	for _, pairs := range [][]string{{"name", "shared"}, {"existing", "shared"}, {"name", "../a"}, {"host", ""}, {"host", "a@b"}, {"port", "x"},
 		{"system", "other", "url", "mysql://etl:HUSH@127.0.0.1:1/shop"}, {"system", "other", "url", "mysql://127.0.0.1:1/shop/orders"}} {
-		if a := u.saveConnection(append(pairs, "password", "HUSH")...); a.StatusCode < 400 || len(u.client.Connections()) != 1 {
+		if a := u.saveConnection(append(pairs, "password", "HUSH")...); a.StatusCode < 400 || len(connections.List(u.client)) != 1 {
 			t.Errorf("%q: status %d", pairs, a.StatusCode)
 		}
 	}

@@ -11,7 +11,9 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -27,12 +29,12 @@ type connectionField struct {
 func (c *call) connectionForm() error {
 	query := c.r.URL.Query()
 	name, s, parts := query.Get("name"), c.systems().named(query.Get("system")), url.Values{}
-	stored := c.client.ConnectionText(name)
+	stored := connections.Text(c.client, name)
 	if name != "" {
-		if !c.client.CanEditConnection(name) {
+		if !connections.CanEdit(c.client, name) {
 			return c.refusal(http.StatusNotFound, "connection.notOwn", "", name)
 		}
-		s, parts = c.systems().split(stored.Text(client.JobPath{"url"}))
+		s, parts = c.systems().split(stored.Text(jobtext.Path{"url"}))
 	}
 	var open, folded []connectionField
 	for _, f := range s.Fields {
@@ -52,15 +54,15 @@ func (c *call) connectionForm() error {
 		}
 	}
 	return c.fragment("connection.form", map[string]any{"System": s, "Fields": open, "Folded": folded, "Name": name, "Side": query.Get("side"),
-		"Description": stored.Text(client.JobPath{"description"})})
+		"Description": stored.Text(jobtext.Path{"description"})})
 }
 
 // connectionEdit reads that form.
-func (c *call) connectionEdit(s system) (client.ConnectionEdit, error) {
+func (c *call) connectionEdit(s system) (connections.Edit, error) {
 	form := c.r.PostForm
-	e := client.ConnectionEdit{Name: cmp.Or(form.Get("existing"), strings.TrimSpace(form.Get("name"))), IsNew: form.Get("existing") == "",
+	e := connections.Edit{Name: cmp.Or(form.Get("existing"), strings.TrimSpace(form.Get("name"))), IsNew: form.Get("existing") == "",
 		URL: s.join(form), Description: strings.TrimSpace(form.Get("description"))}
-	stored := c.client.ConnectionText(form.Get("existing"))
+	stored := connections.Text(c.client, form.Get("existing"))
 	for _, f := range s.Fields {
 		value, place := form.Get(f.Name), pathOfField(f)
 		if !f.IsSecret {
@@ -75,12 +77,12 @@ func (c *call) connectionEdit(s system) (client.ConnectionEdit, error) {
 			return e, c.refusal(http.StatusBadRequest, "connection.invalid", "connection.invalidHint", f.Label)
 		case f.IsFolded && value == "" && stored.Text(place) == "": // a list of host keys stays
 		case place != nil:
-			e.Values = append(e.Values, client.ConnectionValue{Path: place, Text: value, IsSecret: f.IsSecret})
+			e.Values = append(e.Values, connections.Value{Path: place, Text: value, IsSecret: f.IsSecret})
 		}
 	}
 	hasJumpHost := slices.ContainsFunc(s.Fields, func(f plugins.FormField) bool { return f.Name == "ssh-host" })
-	if ssh := (client.JobPath{"parameter", "ssh"}); hasJumpHost && form.Get("ssh-host") == "" && stored.Get(ssh) != nil {
-		e.Values = append(e.Values, client.ConnectionValue{Path: ssh}) // its secrets go with the jump host
+	if ssh := (jobtext.Path{"parameter", "ssh"}); hasJumpHost && form.Get("ssh-host") == "" && stored.Get(ssh) != nil {
+		e.Values = append(e.Values, connections.Value{Path: ssh}) // its secrets go with the jump host
 	}
 	if e.Name == "" {
 		e.Name = c.suggestedConnection(s)
@@ -117,7 +119,7 @@ func (c *call) saveConnection() error {
 		only = "save"
 	}
 	if only != "save" {
-		result, err := c.client.TryConnection(c.ctx, e)
+		result, err := connections.Try(c.ctx, c.client, e)
 		if err != nil {
 			return err
 		}
@@ -131,7 +133,7 @@ func (c *call) saveConnection() error {
 	if err := c.refuseMove(e); err != nil {
 		return err
 	}
-	if err := c.client.SaveConnection(e); err != nil {
+	if err := connections.Save(c.client, e); err != nil {
 		return err
 	}
 	if side == "" {
@@ -141,17 +143,17 @@ func (c *call) saveConnection() error {
 }
 
 // refuseMove refuses an edit after which a job would send its own password to another server, or take over another target.
-func (c *call) refuseMove(e client.ConnectionEdit) error {
-	if !e.Moves(c.client.ConnectionText(e.Name)) {
+func (c *call) refuseMove(e connections.Edit) error {
+	if !e.Moves(connections.Text(c.client, e.Name)) {
 		return nil
 	}
 	_, files, _ := c.readJobFiles(c.ctx, nil) // of a folder that is too large, those in the list of jobs
 	for file := range files {
-		switch draft, text, err := c.openDraft(file); {
+		switch edited, text, err := c.openDraft(file); {
 		case err != nil:
-		case c.client.SendsOwnSecret(draft.Stored(), e.Name):
+		case draft.SendsOwnSecret(c.client, edited.Stored(), e.Name):
 			return c.refusal(http.StatusBadRequest, "connection.ownSecret", "connection.ownSecretHint", file)
-		case text.Text(client.ContentPath("writer", "connection")) == e.Name && text.Text(takeOverPath) == "true":
+		case text.Text(jobtext.ContentPath("writer", "connection")) == e.Name && text.Text(takeOverPath) == "true":
 			return c.refusal(http.StatusBadRequest, "connection.takesOver", "connection.takesOverHint", file)
 		}
 	}
@@ -159,7 +161,7 @@ func (c *call) refuseMove(e client.ConnectionEdit) error {
 }
 
 func (c *call) removeConnection() error {
-	if err := c.client.RemoveConnection(c.r.PathValue("name")); err != nil {
+	if err := connections.Remove(c.client, c.r.PathValue("name")); err != nil {
 		return err
 	}
 	return c.redirect("/connections")

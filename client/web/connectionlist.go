@@ -3,11 +3,11 @@ package web
 import (
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/connections"
 )
 
-func connectionListRoutes() []route {
-	return []route{
+func connectionListRoutes() []urlRoute {
+	return []urlRoute{
 		{"GET /connections", editors, shows, (*call).connectionList},
 		{"GET /connections/form", editors, edits, (*call).connectionForm},
 		{"POST /connections", editors, edits | connects, (*call).saveConnection},
@@ -18,7 +18,7 @@ func connectionListRoutes() []route {
 
 // shownConnection is a connection with its tile.
 type shownConnection struct {
-	client.Connection
+	connections.Connection
 	System system
 	// IsOwn says that the user can change it, and IsStored that weft keeps its password.
 	IsOwn, IsStored bool
@@ -37,22 +37,22 @@ func (s shownConnection) SomeJobs() string {
 
 func (c *call) shownConnections() (list []shownConnection) {
 	jobs, systems := c.jobsOfConnections(), c.systems()
-	for _, named := range c.client.Connections() {
+	for _, named := range connections.List(c.client) {
 		named.Origin = c.shortPath(named.Origin)
 		isStored := strings.Contains(named.Password, "/secrets/connection-")
-		list = append(list, shownConnection{named, systems.ofURL(named.URL), c.client.CanEditConnection(named.Name), isStored, jobs[named.Name]})
+		list = append(list, shownConnection{named, systems.ofURL(named.URL), connections.CanEdit(c.client, named.Name), isStored, jobs[named.Name]})
 	}
 	return list
 }
 
 func (c *call) connectionList() error {
-	problem := c.problemOf(c.client.ReloadConnections())
+	problem := c.problemOf(connections.Reload(c.client))
 	return c.page(view{Title: c.text("layout.connections"), Section: "connections", Template: "connectionlist", Scripts: []string{"connection.js"},
 		Data: map[string]any{"Connections": c.shownConnections(), "Systems": c.systems(), "Problem": problem, "ReadOnly": c.options.ReadOnly}})
 }
 
 func (c *call) testNamedConnection() error {
-	report, err := c.client.TestConnections(c.ctx, c.r.PathValue("name"))
+	report, err := connections.Test(c.ctx, c.client, c.r.PathValue("name"))
 	if err != nil {
 		return err
 	}

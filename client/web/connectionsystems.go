@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 	"github.com/weft-hadoop/weft/internal/support/formfield"
 	"github.com/weft-hadoop/weft/plugins"
@@ -93,13 +93,13 @@ func (s system) hasField(name string) bool {
 func (s system) isLocal() bool { return s.hasField("path") }
 
 // pathOfField returns the place of its value in a connection; nil for a part of the URL.
-func pathOfField(f plugins.FormField) client.JobPath {
+func pathOfField(f plugins.FormField) jobtext.Path {
 	if f.Setting == nil && f.Name == "password" {
-		return client.JobPath{"password"}
+		return jobtext.Path{"password"}
 	} else if f.Setting == nil {
 		return nil
 	}
-	path := client.JobPath{"parameter"}
+	path := jobtext.Path{"parameter"}
 	for _, key := range f.Setting {
 		path = path.To(key)
 	}

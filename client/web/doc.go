@@ -1,4 +1,4 @@
-// Package web is the server of weft ui. It shows what the package client returns, and has no rules of its own.
+// Package web is the server of weft ui. It shows what the packages in client/internal return, and has no rules of its own.
 //
 // Each area adds its routes from its own file; see route.go. It has its own files in templates, texts, styles
 // and scripts; see internal/ui/page. Every request passes guard.go first. scripts/ui.js lists the attributes

@@ -14,14 +14,17 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-func editorRoutes() []route {
-	return []route{
+func editorRoutes() []urlRoute {
+	return []urlRoute{
 		{"GET /editor", editors, edits, (*call).editorPage},
 		{"POST /editor", editors, edits, withEditor((*call).editorChange)},
 		{"POST /editor/login/{side}", editors, edits | connects, withEditor((*call).testLogin)},
@@ -58,8 +61,8 @@ var editorScripts = []string{"editor.js", "mapping.js", "connection.js", "upload
 type editor struct {
 	*call
 	id    string
-	draft *client.Draft
-	text  *client.JobText
+	draft *draft.Draft
+	text  *jobtext.Text
 	step  step
 	// action is the value of the button that was clicked, and changed the name of the control that was changed.
 	action, changed string
@@ -74,7 +77,7 @@ type editor struct {
 // drafts keeps the secrets of the pages that are open.
 type drafts struct {
 	mu    sync.Mutex
-	byID  map[string]*client.Draft
+	byID  map[string]*draft.Draft
 	order []string // the one used last is the last
 }
 
@@ -84,11 +87,11 @@ const (
 )
 
 // use returns the draft with an id. If there is none, other becomes it.
-func (d *drafts) use(id string, other func() *client.Draft) *client.Draft {
+func (d *drafts) use(id string, other func() *draft.Draft) *draft.Draft {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.byID == nil {
-		d.byID = map[string]*client.Draft{}
+		d.byID = map[string]*draft.Draft{}
 	}
 	if d.byID[id] == nil {
 		d.byID[id] = other()
@@ -112,9 +115,9 @@ func (c *call) editor() (*editor, error) {
 	return e, nil
 }
 
-func (c *call) draftOf(id string) *client.Draft {
-	return stateOf[drafts](c.Server).use(id, func() *client.Draft {
-		d, _ := c.client.NewDraft()
+func (c *call) draftOf(id string) *draft.Draft {
+	return stateOf[drafts](c.Server).use(id, func() *draft.Draft {
+		d, _ := draft.New(c.client)
 		return d
 	})
 }
@@ -151,7 +154,7 @@ func (e *editor) suggestedFile() string {
 func (e *editor) name() string { return filepath.Join(e.jobs.Name(), e.file()) }
 
 // load returns the job with its secrets.
-func (e *editor) load() (*client.Job, error) { return e.draft.Load(e.name(), e.text) }
+func (e *editor) load() (*jobload.Job, error) { return e.draft.Load(e.name(), e.text) }
 
 func (c *call) checkFileName(file string) error {
 	if !filepath.IsLocal(file) || slices.ContainsFunc(strings.Split(file, "/"), func(part string) bool { return strings.HasPrefix(part, ".") }) {
@@ -189,7 +192,7 @@ func (e *editor) nameCopy() error {
 }
 
 // openDraft reads a file of the job folder. Any other file may be one with a password, so it must look like a job.
-func (c *call) openDraft(file string) (*client.Draft, *client.JobText, error) {
+func (c *call) openDraft(file string) (*draft.Draft, *jobtext.Text, error) {
 	file = filepath.Clean(file)
 	if err := c.checkFileName(file); err != nil {
 		return nil, nil, err
@@ -210,7 +213,7 @@ func (c *call) openDraft(file string) (*client.Draft, *client.JobText, error) {
 	case filepath.Ext(file) != ".json" && !strings.Contains(string(content), "reader"):
 		return nil, nil, c.refusal(http.StatusBadRequest, "editor.noJob", "", file)
 	}
-	return c.client.OpenDraft(file, content)
+	return draft.Open(c.client, file, content)
 }
 
 // editorState is what the page shows. After each change, editor.js gets it as JSON.
@@ -237,7 +240,7 @@ func carryText(s *Server, draft, text string) {
 }
 
 func (c *call) editorPage() (err error) {
-	_ = c.client.ReloadConnections() // the old ones stay, and the page of connections shows the error
+	_ = connections.Reload(c.client) // the old ones stay, and the page of connections shows the error
 	query := c.r.URL.Query()
 	e := &editor{call: c, id: rand.Text(), step: stepNamed(query.Get("step"))}
 	carried, err := stateOf[recent[carriedText]](c.Server).get(query.Get("draft"), false, func() (carriedText, error) { return "", fs.ErrNotExist })
@@ -247,15 +250,15 @@ func (c *call) editorPage() (err error) {
 		e.draft = c.draftOf(e.id)
 		e.text = e.draft.Read(string(carried))
 	} else if file := query.Get("file"); file == "" {
-		e.draft, e.text = c.client.NewDraft()
+		e.draft, e.text = draft.New(c.client)
 	} else if e.draft, e.text, err = c.openDraft(file); err != nil {
 		return err
 	}
 	if !isCarried {
 		e.takeScheduledParams()
 	}
-	stateOf[drafts](c.Server).use(e.id, func() *client.Draft { return e.draft })
-	if name := query.Get("source"); !isCarried && slices.ContainsFunc(c.client.Connections(), func(n client.Connection) bool { return n.Name == name }) {
+	stateOf[drafts](c.Server).use(e.id, func() *draft.Draft { return e.draft })
+	if name := query.Get("source"); !isCarried && slices.ContainsFunc(connections.List(c.client), func(n connections.Connection) bool { return n.Name == name }) {
 		err = e.try(func() error { return e.draft.SetLocation(e.text, "reader", name, "") })
 	}
 	state, err := e.state(err)
@@ -326,13 +329,13 @@ func (e *editor) try(edit func() error) error {
 }
 
 // obstacle says why the text has no form: "yaml", "invalid" or "foreign". It is empty if there is none.
-func (e *editor) obstacle(found []client.Diagnostic) string {
+func (e *editor) obstacle(found []diag.Diagnostic) string {
 	switch {
 	case e.text.IsYAML():
 		return "yaml"
-	case !e.text.IsNative() && e.text.Get(client.JobPath{"job"}) != nil:
+	case !e.text.IsNative() && e.text.Get(jobtext.Path{"job"}) != nil:
 		return "foreign"
-	case !e.text.IsValid(), !e.text.IsNative(), slices.ContainsFunc(found, func(d client.Diagnostic) bool { return d.Code == diag.CodeSyntax }):
+	case !e.text.IsValid(), !e.text.IsNative(), slices.ContainsFunc(found, func(d diag.Diagnostic) bool { return d.Code == diag.CodeSyntax }):
 		return "invalid"
 	}
 	return ""
@@ -368,7 +371,7 @@ func (e *editor) state(failure error) (_ *editorState, err error) {
 }
 
 // findings returns those of the text, with hints that suit the page.
-func (e *editor) findings() []client.Diagnostic {
+func (e *editor) findings() []diag.Diagnostic {
 	found := e.withoutUnchosen(e.draft.Findings(e.name(), e.text))
 	for i, d := range found {
 		if d.Code == diag.CodeMissingVariable {
@@ -378,8 +381,8 @@ func (e *editor) findings() []client.Diagnostic {
 	return found
 }
 
-func mistakesIn(found []client.Diagnostic) []client.Diagnostic {
-	return slices.DeleteFunc(slices.Clone(found), func(d client.Diagnostic) bool { return d.Severity != plugins.Fail })
+func mistakesIn(found []diag.Diagnostic) []diag.Diagnostic {
+	return slices.DeleteFunc(slices.Clone(found), func(d diag.Diagnostic) bool { return d.Severity != plugins.Fail })
 }
 
 // isWaiting reports whether the step asks for a side that is still empty.
@@ -390,7 +393,7 @@ func (e *editor) isWaiting() bool {
 // unchosen lists the sides that are still empty, as in a new job.
 func (e *editor) unchosen() (sides []string) {
 	for _, side := range []string{"reader", "writer"} {
-		if e.text.Raw(client.ContentPath(side)) == "{}" {
+		if e.text.Raw(jobtext.ContentPath(side)) == "{}" {
 			sides = append(sides, side)
 		}
 	}
@@ -398,9 +401,9 @@ func (e *editor) unchosen() (sides []string) {
 }
 
 // withoutUnchosen removes the findings about empty sides. The page asks for these in a friendlier way.
-func (e *editor) withoutUnchosen(found []client.Diagnostic) []client.Diagnostic {
+func (e *editor) withoutUnchosen(found []diag.Diagnostic) []diag.Diagnostic {
 	for _, side := range e.unchosen() {
-		found = slices.DeleteFunc(found, func(d client.Diagnostic) bool { return strings.HasPrefix(d.Key, client.ContentPath(side).String()) })
+		found = slices.DeleteFunc(found, func(d diag.Diagnostic) bool { return strings.HasPrefix(d.Key, jobtext.ContentPath(side).String()) })
 	}
 	return found
 }

@@ -13,7 +13,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -104,7 +107,7 @@ func TestPluginOfAnotherModuleHasAForm(t *testing.T) {
 	w.use("f-writer-broker", "b1").use("f-writer-acks", "one").use("f-writer-retries", "3").use("f-writer-sync", "true").use("f-writer-topics", "a,b\r\nc\r\n").
 		use("f-writer-labels", `{"x": 1}`).use("f-writer-batch-rows", "${n}").use("f-writer-routes-add", "").use("f-writer-routes-0-key", "007")
 	parameter := func() string {
-		return string(client.NewJobText(w.Text).Get(client.ContentPath("writer", "parameter")).JSON())
+		return string(jobtext.New(w.Text).Get(jobtext.ContentPath("writer", "parameter")).JSON())
 	}
 	if got, want := parameter(), `{"broker":"b1","acks":"one","retries":3,"sync":true,"topics":["a,b","c"],"labels":{"x":1},"batch":{"rows":"${n}"},"routes":[{"key":"007"}]}`; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
@@ -114,7 +117,7 @@ func TestPluginOfAnotherModuleHasAForm(t *testing.T) {
 	if got := parameter(); !strings.Contains(got, `"tries":4`) || strings.Contains(got, `"batch"`) || strings.Contains(got, `"007"`) || strings.Contains(w.all, "HUSH") {
 		t.Error(got)
 	}
-	file := strings.TrimPrefix(client.NewJobText(w.Text).Text(client.ContentPath("writer", "parameter", "ticket")), "file:")
+	file := strings.TrimPrefix(jobtext.New(w.Text).Text(jobtext.ContentPath("writer", "parameter", "ticket")), "file:")
 	stored, _ := os.ReadFile(file)
 	if info, err := os.Stat(file); err != nil || info.Mode() != 0o600 || string(stored) != "HUSH\n" {
 		t.Errorf("the secret is stored as %q: %v, %v", stored, info, err)
@@ -164,7 +167,7 @@ func TestFormChangesNothingWithoutAValidNativeJob(t *testing.T) {
 	} {
 		u.writeJob("a.json", text)
 		w := u.openWizard("?file=a.json")
-		before, name := w.Text, fieldName("text", client.ContentPath("reader", "parameter", "where"))
+		before, name := w.Text, fieldName("text", jobtext.ContentPath("reader", "parameter", "where"))
 		if w.send("changed", name, name, "a"); !w.Failed || w.Text != before {
 			t.Errorf("%s became %s", before, w.Text)
 		}
@@ -199,13 +202,13 @@ func TestReviewIsNotReadyIfThePlanFails(t *testing.T) {
 	w.use("mode-empty", "empty")
 	form := url.Values{"draft": {w.Draft}, "text": {w.Text}}
 	u.post("/editor/check", form).want(200, "ready to run")
-	j, err := u.client.Load("a.json", client.LoadOptions{Text: []byte(w.Text)})
+	j, err := jobload.Load(u.client, "a.json", jobload.Options{Text: []byte(w.Text)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	run, err := u.client.Start(t.Context(), j, client.StartOptions{})
+	run, err := start.Job(t.Context(), u.client, j, start.Options{})
 	if err == nil {
-		_, err = run.Wait(t.Context(), client.WaitOptions{})
+		_, err = run.Wait(t.Context(), runhandle.WaitOptions{})
 	}
 	if err != nil {
 		t.Fatal(err)

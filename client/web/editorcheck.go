@@ -5,7 +5,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/checks"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/outline"
+	"github.com/weft-hadoop/weft/client/internal/planning"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -16,18 +23,18 @@ import (
 // checkedView is the summary of the step "review".
 type checkedView struct {
 	OK      bool
-	Problem *client.Error
+	Problem *apierror.Error
 	// Failures, Warnings and Notes have each finding once.
 	Failures, Warnings, Notes []finding
-	Passed                    []client.CheckResult
+	Passed                    []backend.CheckResult
 	Tables                    []checkedTable
 	More                      int
-	Lacks                     []client.Lack
+	Lacks                     []job.Lack
 }
 
 // finding is a message with the tables or columns that it is about.
 type finding struct {
-	client.Remark
+	operation.Remark
 	Subjects []string
 	Remedy   *remedyButtons
 }
@@ -42,7 +49,7 @@ func (f finding) Some() string {
 }
 
 type checkedTable struct {
-	client.TablePlan
+	planning.TablePlan
 	Way way
 }
 
@@ -51,14 +58,14 @@ func (c *call) checkDraft(e *editor) error {
 	if err != nil {
 		return err
 	}
-	report, err := c.client.Check(c.ctx, j, client.CheckOptions{Connect: true})
+	report, err := checks.Job(c.ctx, c.client, j, checks.Options{Connect: true})
 	if err != nil {
 		return err
 	}
-	plan, planErr := c.client.Plan(c.ctx, j)
+	plan, planErr := planning.Make(c.ctx, c.client, j)
 	v := &checkedView{OK: report.OK}
 	for _, d := range report.Diagnostics {
-		v.add("", client.Remark{Grade: d.Severity.String(), Text: d.Text, Hint: d.Hint, Advice: d.Advice})
+		v.add("", operation.Remark{Grade: d.Severity.String(), Text: d.Text, Hint: d.Hint, Advice: d.Advice})
 	}
 	planned := remarksOf(plan)
 	for _, r := range report.Checks {
@@ -74,7 +81,7 @@ func (c *call) checkDraft(e *editor) error {
 	} else if report.OK { // otherwise the check has named the cause
 		problem := c.problemOf(planErr)
 		v.OK = false
-		v.add("", client.Remark{Grade: "FAIL", Text: problem.Message, Hint: problem.Hint, Advice: problem.Advice})
+		v.add("", operation.Remark{Grade: "FAIL", Text: problem.Message, Hint: problem.Hint, Advice: problem.Advice})
 	}
 	for _, list := range [][]finding{v.Failures, v.Warnings, v.Notes} {
 		for i, f := range list {
@@ -91,11 +98,11 @@ func (c *call) checkDraft(e *editor) error {
 }
 
 // remarksOf returns the remarks of a plan by their tables. The plan may be nil.
-func remarksOf(plan *client.Plan) map[string][]client.Remark {
+func remarksOf(plan *planning.Plan) map[string][]operation.Remark {
 	if plan == nil {
 		return nil
 	}
-	remarks := map[string][]client.Remark{"": slices.Concat(plan.Remarks, plan.Target)}
+	remarks := map[string][]operation.Remark{"": slices.Concat(plan.Remarks, plan.Target)}
 	for _, t := range plan.Tables {
 		remarks[t.Table] = t.Remarks
 	}
@@ -103,16 +110,16 @@ func remarksOf(plan *client.Plan) map[string][]client.Remark {
 }
 
 // asPlanned returns a result in the words of the plan, if that has the same finding. The check has joined its key and its text.
-func asPlanned(r client.CheckResult, planned []client.Remark) client.Remark {
+func asPlanned(r backend.CheckResult, planned []operation.Remark) operation.Remark {
 	for _, remark := range planned {
 		if remark.Grade == r.Grade && job.MessageOf(plugins.Finding{Key: remark.Key, Text: remark.Text}) == r.Message {
 			return remark
 		}
 	}
-	return client.Remark{Grade: r.Grade, Text: r.Message, Hint: r.Hint, Advice: r.Advice}
+	return operation.Remark{Grade: r.Grade, Text: r.Message, Hint: r.Hint, Advice: r.Advice}
 }
 
-func (v *checkedView) addPlan(plan *client.Plan) {
+func (v *checkedView) addPlan(plan *planning.Plan) {
 	shown := planViewOf(plan)
 	v.OK = v.OK && plan.ExitCode == 0 // only the plan looks for rows in the target
 	v.More, v.Lacks = shown.More, plan.Lacks
@@ -138,7 +145,7 @@ func withoutStep(text string) string { return stepOfFailure().ReplaceAllString(t
 const adviceOnInferredType = "give one in fieldTypes, or set inferRows to 0"
 
 // spellCause returns the cause of a dirty row with the name of the control for its type. textOf returns the job, or nil.
-func (c *call) spellCause(cause string, textOf func() *client.JobText) string {
+func (c *call) spellCause(cause string, textOf func() *jobtext.Text) string {
 	if !strings.Contains(cause, adviceOnInferredType) {
 		return cause
 	}
@@ -149,7 +156,7 @@ func (c *call) spellCause(cause string, textOf func() *client.JobText) string {
 }
 
 // add lists a finding, or adds its table to an equal one.
-func (v *checkedView) add(subject string, r client.Remark) {
+func (v *checkedView) add(subject string, r operation.Remark) {
 	if about, rest, _ := strings.Cut(r.Text, "."+subject+": "); rest != "" && strings.HasPrefix(about, "table ") && strings.Count(about, " ") == 1 {
 		r.Text = rest
 	}
@@ -169,7 +176,7 @@ func (v *checkedView) add(subject string, r client.Remark) {
 }
 
 // findWays says how each table is kept current. The plan knows it for an existing target, and the source for a new one.
-func (e *editor) findWays(tables []checkedTable) error {
+func (e *editor) findWays(checked []checkedTable) error {
 	if !e.text.IsNative() {
 		return nil
 	}
@@ -177,14 +184,14 @@ func (e *editor) findWays(tables []checkedTable) error {
 	if err := m.use(e.text, true); err != nil || m.source == nil {
 		return err
 	}
-	var sources []client.SourceTable
+	var sources []tables.Assigned
 	var planned []*checkedTable
-	for i := range tables {
-		if at := slices.IndexFunc(m.tables, func(t client.SourceTable) bool { return t.IsSelected() && m.runName(t) == tables[i].Table }); at >= 0 {
-			sources, planned = append(sources, m.tables[at]), append(planned, &tables[i])
+	for i := range checked {
+		if at := slices.IndexFunc(m.tables, func(t tables.Assigned) bool { return t.IsSelected() && m.runName(t) == checked[i].Table }); at >= 0 {
+			sources, planned = append(sources, m.tables[at]), append(planned, &checked[i])
 		}
 	}
-	keys, err := e.client.Keys(e.ctx, m.outline, sources)
+	keys, err := outline.Keys(e.ctx, e.client, m.outline, sources)
 	if err != nil {
 		return err
 	}
@@ -206,7 +213,7 @@ func (e *editor) findWays(tables []checkedTable) error {
 }
 
 func (t *checkedTable) says(note plugins.Reason) bool {
-	return slices.ContainsFunc(t.Remarks, func(r client.Remark) bool { return r.Reason == note })
+	return slices.ContainsFunc(t.Remarks, func(r operation.Remark) bool { return r.Reason == note })
 }
 
 func (t *checkedTable) createsKey() bool {

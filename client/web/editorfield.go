@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/plugins"
@@ -33,13 +33,13 @@ type field struct {
 
 const fieldPrefix = "set:"
 
-func fieldName(kind string, path client.JobPath) string {
+func fieldName(kind string, path jobtext.Path) string {
 	text, _ := json.Marshal(path) // it has only strings and numbers
 	return fieldPrefix + kind + ":" + string(text)
 }
 
 // fields returns the controls of the object at a path. Settings of old dialects appear only if the text has them.
-func (e *editor) fields(path client.JobPath, settings []plugins.Setting) (list []field) {
+func (e *editor) fields(path jobtext.Path, settings []plugins.Setting) (list []field) {
 	object := e.text.Get(path)
 	for _, s := range settings {
 		if strings.Contains(s.Key, ".") {
@@ -71,7 +71,7 @@ func settingsInside(settings []plugins.Setting, key string) (inner []plugins.Set
 
 var idEscapes = strings.NewReplacer("job.content[0].", "", "job.", "", "parameter.", "", ".", "-", "[", "-", "]", "", " ", "_")
 
-func (e *editor) field(path client.JobPath, s plugins.Setting, inner []plugins.Setting) field {
+func (e *editor) field(path jobtext.Path, s plugins.Setting, inner []plugins.Setting) field {
 	n := e.text.Get(path)
 	f := field{Setting: s, ID: "f-" + idEscapes.Replace(path.String()), Kind: kindOf(s, n, len(inner) > 0), IsSet: n != nil, Value: e.text.Text(path)}
 	f.Label, f.Description = e.labelOf(s.Key), e.chinese.describe(s.Doc, e.lang)
@@ -93,7 +93,7 @@ func (e *editor) field(path client.JobPath, s plugins.Setting, inner []plugins.S
 	case "json":
 		f.Value = string(e.text.Raw(path))
 	case "lines":
-		for _, item := range cmp.Or(n, &client.JobNode{}).Items {
+		for _, item := range cmp.Or(n, &jsontree.Node{}).Items {
 			f.Value += item.Text + "\n"
 		}
 		if f.Value = strings.TrimSuffix(f.Value, "\n"); strings.HasPrefix(s.Type, "string") && n.Len() == 0 {
@@ -134,14 +134,14 @@ func (c *call) labelOf(key string) string {
 }
 
 // kindOf chooses the control of a setting. A value that no simpler one can hold is edited as JSON. n may be nil.
-func kindOf(s plugins.Setting, n *client.JobNode, hasInner bool) string {
+func kindOf(s plugins.Setting, n *jsontree.Node, hasInner bool) string {
 	single, elements, isList := strings.Cut(s.Type, "list of ")
-	n = cmp.Or(n, &client.JobNode{})
+	n = cmp.Or(n, &jsontree.Node{})
 	isNone := n.Kind == jsontree.Null
-	all := func(fits func(*client.JobNode) bool) bool {
-		return isNone || n.Kind == jsontree.Array && !slices.ContainsFunc(n.Items, func(item *client.JobNode) bool { return !fits(item) })
+	all := func(fits func(*jsontree.Node) bool) bool {
+		return isNone || n.Kind == jsontree.Array && !slices.ContainsFunc(n.Items, func(item *jsontree.Node) bool { return !fits(item) })
 	}
-	isLine := func(n *client.JobNode) bool {
+	isLine := func(n *jsontree.Node) bool {
 		return n.Kind == jsontree.String && n.Text != "" && n.Text == strings.TrimSpace(n.Text) && !strings.ContainsAny(n.Text, "\r\n")
 	}
 	switch {
@@ -151,7 +151,7 @@ func kindOf(s plugins.Setting, n *client.JobNode, hasInner bool) string {
 		return "object"
 	case strings.HasPrefix(elements, "strings") && (all(isLine) || single != "" && isLine(n)):
 		return "lines"
-	case strings.Contains(elements, "objects") && hasInner && all(func(n *client.JobNode) bool { return n.Kind == jsontree.Object }):
+	case strings.Contains(elements, "objects") && hasInner && all(func(n *jsontree.Node) bool { return n.Kind == jsontree.Object }):
 		return "objects"
 	case isList || !n.Scalar() || s.Type == "object" || s.Type == "any" || strings.ContainsFunc(n.Text, func(r rune) bool { return r < ' ' }):
 		return "json"
@@ -166,7 +166,7 @@ func kindOf(s plugins.Setting, n *client.JobNode, hasInner bool) string {
 }
 
 // parseFieldName undoes fieldName.
-func parseFieldName(name string) (kind string, path client.JobPath, ok bool) {
+func parseFieldName(name string) (kind string, path jobtext.Path, ok bool) {
 	kind, text, _ := strings.Cut(strings.TrimPrefix(name, fieldPrefix), ":")
 	if json.Unmarshal([]byte(text), &path) != nil || len(path) == 0 {
 		return "", nil, false
@@ -191,7 +191,7 @@ func (e *editor) setField(name string) error {
 	var err error
 	switch value := strings.ReplaceAll(e.r.PostFormValue(name), "\r\n", "\n"); {
 	case kind == "add":
-		err = e.text.Set(path, client.JobObject{})
+		err = e.text.Set(path, jobtext.Pairs{})
 	case kind == "secret" && value == "":
 	case kind == "secret":
 		return e.draft.SetSecret(e.text, path, value)
@@ -211,7 +211,7 @@ func (e *editor) setField(name string) error {
 }
 
 // removeField removes a setting. It also removes an object that is empty then, because `"errorLimit": {}` means no limit.
-func (e *editor) removeField(path client.JobPath) error {
+func (e *editor) removeField(path jobtext.Path) error {
 	err := e.text.Remove(path)
 	if parent := path[:len(path)-1]; err == nil && len(parent) > 2 && strings.Join(strings.Fields(string(e.text.Raw(parent))), "") == "{}" {
 		if key, isKey := parent[len(parent)-1].(string); isKey && key != "parameter" {
@@ -221,14 +221,14 @@ func (e *editor) removeField(path client.JobPath) error {
 	return err
 }
 
-// valueOfField returns what JobText.Set takes. The loader reports a wrong value.
+// valueOfField returns what jobtext.Text.Set takes. The loader reports a wrong value.
 func valueOfField(kind, value string) any {
 	switch trimmed := strings.TrimSpace(value); kind {
 	case "json":
-		return client.JobRaw(trimmed)
+		return jobtext.Raw(trimmed)
 	case "number", "boolean":
 		if n, problems := jsontree.Parse([]byte(trimmed), jsontree.Standard); len(problems) == 0 && (n.Kind == jsontree.Number || n.Kind == jsontree.Bool) {
-			return client.JobRaw(n.Text)
+			return jobtext.Raw(n.Text)
 		}
 		return trimmed // a string that is one variable counts as a number
 	case "lines", "textOrLines":

@@ -7,7 +7,10 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/route"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/page"
 	"github.com/weft-hadoop/weft/plugins"
@@ -17,7 +20,7 @@ import (
 // button of the flags of a single run.
 
 // spellHint returns a hint in which each setting that the forms can change has the name of its control.
-func (c *call) spellHint(text *client.JobText, hint string, advice plugins.Advice) string {
+func (c *call) spellHint(text *jobtext.Text, hint string, advice plugins.Advice) string {
 	if !text.IsNative() || text.IsYAML() {
 		return hint
 	}
@@ -37,7 +40,7 @@ func (c *call) spellHint(text *client.JobText, hint string, advice plugins.Advic
 }
 
 // spellProblem is problemOf with spellHint.
-func (c *call) spellProblem(text *client.JobText, err error) *client.Error {
+func (c *call) spellProblem(text *jobtext.Text, err error) *apierror.Error {
 	if err == nil {
 		return nil
 	}
@@ -48,7 +51,7 @@ func (c *call) spellProblem(text *client.JobText, err error) *client.Error {
 
 // controlOf returns the label and the value of the control that carries out a remedy, and its step. It returns nothing
 // if there is no such control.
-func (c *call) controlOf(text *client.JobText, r remedy.Remedy) (control, step string) {
+func (c *call) controlOf(text *jobtext.Text, r remedy.Remedy) (control, step string) {
 	with := func(label, value string) string {
 		if value == "" {
 			return label
@@ -56,7 +59,7 @@ func (c *call) controlOf(text *client.JobText, r remedy.Remedy) (control, step s
 		return label + ": " + value
 	}
 	column := strings.Trim(r.Table+"."+r.Value, ".")
-	readsFiles, hasRules := text.Raw(readerPath("infer")) == "true", text.Get(client.ContentPath("tables")) != nil
+	readsFiles, hasRules := text.Raw(readerPath("infer")) == "true", text.Get(jobtext.ContentPath("tables")) != nil
 	switch field, isType := strings.CutPrefix(r.Key, "fieldTypes."); {
 	case r.Kind == plugins.RemedyReader && isType && readsFiles:
 		return with(c.text("columns.typeOf", field), r.Value), "columns"
@@ -93,8 +96,8 @@ type remedyButtons struct {
 }
 
 // buttonsFor returns nil for a hint without such flags.
-func (e *editor) buttonsFor(j *client.Job, hint plugins.Advice) *remedyButtons {
-	r := client.RemedyOfRunIn(hint)
+func (e *editor) buttonsFor(j *jobload.Job, hint plugins.Advice) *remedyButtons {
+	r := jobload.RemedyOfRunIn(hint)
 	if r == nil {
 		return nil
 	}
@@ -110,13 +113,13 @@ func (e *editor) buttonsFor(j *client.Job, hint plugins.Advice) *remedyButtons {
 }
 
 // checkedDigest stands for the source, the target and the rules that a check has seen, also behind a named connection.
-func (e *editor) checkedDigest(j *client.Job) string {
-	from, to := j.Spec().Endpoints()
-	return e.seenDigest(fmt.Append(nil, from, to, e.draft.Params(e.text), e.text.Raw(client.ContentPath())))
+func (e *editor) checkedDigest(j *jobload.Job) string {
+	from, to := route.Endpoints(j.Spec.Masked())
+	return e.seenDigest(fmt.Append(nil, from, to, e.draft.Params(e.text), e.text.Raw(jobtext.ContentPath())))
 }
 
 // withCheckedRemedy gives a job the remedy of the button that was clicked, unless that was meant for another job.
-func (e *editor) withCheckedRemedy(j *client.Job) (*client.Job, error) {
+func (e *editor) withCheckedRemedy(j *jobload.Job) (*jobload.Job, error) {
 	fields := e.r.URL.Query()
 	if len(fields) > 0 && fields.Get("checked") != e.checkedDigest(j) {
 		return nil, e.refusal(http.StatusConflict, "review.outdated", "review.outdatedHint")

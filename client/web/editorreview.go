@@ -3,7 +3,12 @@ package web
 import (
 	"slices"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/planning"
+	"github.com/weft-hadoop/weft/client/internal/start"
+	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -12,7 +17,7 @@ type reviewView struct {
 	// Limits has the controls that this step is about, each with a label of its own.
 	Limits   []labelledField
 	Other    fieldGroups
-	Commands client.Commands
+	Commands draft.Commands
 	// IsNative says that the job has forms, and IsSaved that the commands name a file with this text.
 	IsNative, IsSaved bool
 	Source, Target    jobPlace
@@ -36,7 +41,7 @@ func showReview(e *editor) (any, error) {
 	if v.IsNative {
 		_, v.Mode = e.draft.Modes(e.text)
 	}
-	all := e.fields(client.SettingPath(), client.JobSettings())
+	all := e.fields(jobtext.SettingPath(), jobfile.JobSettings())
 	if v.IsNative && !e.text.IsYAML() {
 		v.When = e.showWhen(takeFields(&all, "every")[0], v.Mode)
 	}
@@ -53,18 +58,18 @@ func showReview(e *editor) (any, error) {
 
 // planView has the tables of a plan, also of a job with one. Those that fail come first, and More are left out.
 type planView struct {
-	Tables []client.TablePlan
+	Tables []planning.TablePlan
 	More   int
 }
 
 const maxPlannedTables = 100
 
-func planViewOf(p *client.Plan) planView {
+func planViewOf(p *planning.Plan) planView {
 	tables := slices.Clone(p.Tables)
 	if len(tables) == 0 {
-		one := client.TablePlan{Table: p.Job.Reader.Plugin, Target: p.Job.Writer.Plugin, Columns: len(p.Columns), Splits: len(p.Splits), Guarantee: p.Guarantee, DDL: p.DDL,
+		one := planning.TablePlan{Table: p.Job.Reader.Plugin, Target: p.Job.Writer.Plugin, Columns: len(p.Columns), Splits: len(p.Splits), Guarantee: p.Guarantee, DDL: p.DDL,
 			Hidden: p.Hidden, ExitCode: p.ExitCode,
-			Remarks: slices.DeleteFunc(slices.Concat(p.Remarks, p.Target), func(r client.Remark) bool { return r.Grade == "OK" })}
+			Remarks: slices.DeleteFunc(slices.Concat(p.Remarks, p.Target), func(r operation.Remark) bool { return r.Grade == "OK" })}
 		for _, split := range p.Splits {
 			if one.Rows += split.Rows; split.Rows < 0 {
 				one.Rows = -1
@@ -73,7 +78,7 @@ func planViewOf(p *client.Plan) planView {
 		}
 		tables = append(tables, one)
 	}
-	slices.SortStableFunc(tables, func(a, b client.TablePlan) int { return min(b.ExitCode, 1) - min(a.ExitCode, 1) })
+	slices.SortStableFunc(tables, func(a, b planning.TablePlan) int { return min(b.ExitCode, 1) - min(a.ExitCode, 1) })
 	shown := min(len(tables), maxPlannedTables)
 	return planView{tables[:shown], len(tables) - shown}
 }
@@ -94,9 +99,9 @@ func (c *call) startDraft(e *editor) error {
 	if err != nil {
 		return err
 	}
-	on := client.Backend(c.r.PathValue("backend"))
+	on := operation.Backend(c.r.PathValue("backend"))
 	if on == "cluster" {
 		on = c.client.Cluster()
 	}
-	return c.startAndShow(e.file(), j, client.StartOptions{Backend: on}, len(e.draft.Params(e.text)) > 0)
+	return c.startAndShow(e.file(), j, start.Options{Backend: on}, len(e.draft.Params(e.text)) > 0)
 }

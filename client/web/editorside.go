@@ -7,13 +7,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobedit"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/planning"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // sideView is the step source or target.
 type sideView struct {
-	client.Side
+	draft.Side
 	// Which is "reader" or "writer".
 	Which string
 	// IsNew says that the user has just entered the connection, so it is tested.
@@ -46,10 +50,10 @@ type jobPlace struct {
 func (e *editor) placeOf(which string) jobPlace {
 	side, systems := e.draft.Side(e.text, which), e.systems()
 	if side.Connection != "" {
-		address := e.client.ConnectionText(side.Connection).Text(client.JobPath{"url"})
+		address := connections.Text(e.client, side.Connection).Text(jobtext.Path{"url"})
 		return jobPlace{systems.ofURL(address), side.Connection, address}
 	}
-	text := func(steps ...any) string { return e.text.Text(client.ContentPath(which, "parameter").To(steps...)) }
+	text := func(steps ...any) string { return e.text.Text(jobtext.ContentPath(which, "parameter").To(steps...)) }
 	p := jobPlace{System: systems.named(side.Plugin), Name: side.Plugin}
 	p.Address = cmp.Or(text("url"), text("host"), text("path"), text("path", 0), text("connection", 0, "jdbcUrl"), text("connection", 0, "jdbcUrl", 0))
 	if p.System.ID == folderSystem {
@@ -64,25 +68,25 @@ func (e *editor) placeOf(which string) jobPlace {
 }
 
 var (
-	createWithPath = client.ContentPath("writer", "parameter", "createWith")
+	createWithPath = jobtext.ContentPath("writer", "parameter", "createWith")
 	// takeOverPath is a setting that the wizard only removes. The review offers it for one run.
-	takeOverPath = client.SyncPath("takeOver")
+	takeOverPath = jobedit.SyncPath("takeOver")
 )
 
 // target stands for the place that the job writes to.
 func (e *editor) target() [2]string {
-	return [2]string{e.placeOf("writer").Address, string(e.text.Raw(client.ContentPath("writer", "parameter", "table")))}
+	return [2]string{e.placeOf("writer").Address, string(e.text.Raw(jobtext.ContentPath("writer", "parameter", "table")))}
 }
 
 // side returns the view without Other, and the controls that it does not have yet.
 func (e *editor) side(which string) (*sideView, []field) {
-	v := &sideView{Side: e.draft.Side(e.text, which), Which: which, Connections: e.shownConnections(), HasRules: e.text.Get(client.ContentPath("tables")) != nil}
-	v.Examples = e.client.URLExamples()
+	v := &sideView{Side: e.draft.Side(e.text, which), Which: which, Connections: e.shownConnections(), HasRules: e.text.Get(jobtext.ContentPath("tables")) != nil}
+	v.Examples = draft.URLExamples(e.client)
 	v.IsNew, v.Place, v.Systems, v.UploadID = e.isLocated, e.placeOf(which), e.systems(), e.uploadID()
 	v.Plugins = slices.DeleteFunc(e.client.Plugins(), func(p plugins.Description) bool {
 		return which == "reader" && !p.Reads || which == "writer" && !p.Writes
 	})
-	rest := e.fields(client.ContentPath(which, "parameter"), v.Settings)
+	rest := e.fields(jobtext.ContentPath(which, "parameter"), v.Settings)
 	for i, f := range rest { // the rules name the tables, and a connection the folder
 		rest[i].IsNeeded = f.IsNeeded && !(v.HasRules && f.Key == "table") && (v.Connection == "" || f.Key != "path")
 	}
@@ -131,12 +135,12 @@ func editSource(e *editor) error {
 		return err
 	}
 	isSame := func(steps ...any) bool {
-		return before.Raw(client.ContentPath(steps...)) == e.text.Raw(client.ContentPath(steps...))
+		return before.Raw(jobtext.ContentPath(steps...)) == e.text.Raw(jobtext.ContentPath(steps...))
 	}
-	hasMoved := before.Get(client.ContentPath("reader", "name")) != nil && !(isSame("reader", "name") && isSame("reader", "parameter", "path"))
+	hasMoved := before.Get(jobtext.ContentPath("reader", "name")) != nil && !(isSame("reader", "name") && isSame("reader", "parameter", "path"))
 	namesFile := strings.Contains(e.placeOf("reader").Address, "{table}")
-	if hasMoved && !namesFile && e.draft.File() == "" && isSame("tables") && before.Get(client.ContentPath("tables")) != nil && !before.HasTableTransforms() {
-		return e.text.SelectSchema("")
+	if hasMoved && !namesFile && e.draft.File() == "" && isSame("tables") && before.Get(jobtext.ContentPath("tables")) != nil && !jobedit.HasTableTransforms(&before) {
+		return jobedit.SelectSchema(e.text, "")
 	}
 	return nil
 }
@@ -164,7 +168,7 @@ func editTarget(e *editor) error {
 }
 
 // toggle sets a setting if the changed check box is ticked, and otherwise removes it.
-func (e *editor) toggle(path client.JobPath, value any) error {
+func (e *editor) toggle(path jobtext.Path, value any) error {
 	if e.r.PostFormValue(e.changed) == "" {
 		return e.removeField(path)
 	}
@@ -231,7 +235,7 @@ func (c *call) showDDL(e *editor) error {
 	if err != nil {
 		return err
 	}
-	plan, err := c.client.Plan(c.ctx, j)
+	plan, err := planning.Make(c.ctx, c.client, j)
 	if err != nil {
 		return err
 	}

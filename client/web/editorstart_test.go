@@ -10,7 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team"
 )
 
@@ -88,9 +90,9 @@ func TestOnlyRunsWithTheSameRowsCanBeDoubled(t *testing.T) {
 	withRows := run("1")
 	run("9")
 	for n, want := range map[string]string{"1": withRows, "2": "", "9": ""} {
-		j, err := u.client.Load(file, client.LoadOptions{Params: map[string]string{"n": n}})
+		j, err := jobload.Load(u.client, file, jobload.Options{Params: map[string]string{"n": n}})
 		failOn(t, err)
-		if got, err := u.client.RunThatMayBeDoubled(t.Context(), j); got != want || err != nil {
+		if got, err := start.RunThatMayBeDoubled(t.Context(), u.client, j); got != want || err != nil {
 			t.Errorf("n=%s may double the run %q, want %q: %v", n, got, want, err)
 		}
 	}
@@ -131,7 +133,7 @@ func TestTakeOverEndsWithItsTarget(t *testing.T) {
 		t.Errorf("the job takes over another target:\n%s", w.Text)
 	}
 
-	failOn(t, u.client.SaveConnection(client.ConnectionEdit{Name: "out", URL: "sqlite:" + first, IsNew: true}))
+	failOn(t, connections.Save(u.client, connections.Edit{Name: "out", URL: "sqlite:" + first, IsNew: true}))
 	u.writeJob("c.json", `{"weft": 1, "job": {"content": [{"writer": {"connection": "out", "parameter": {"table": "a"`+always+`}}}]}}`)
 	u.saveConnection("system", "sqlite", "existing", "out", "path", second).want(400, "c.json takes over")
 }

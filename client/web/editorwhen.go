@@ -7,7 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobedit"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -27,7 +30,7 @@ const (
 // logSources are the plugins whose changes a sync can read from a log.
 var logSources = []string{"mysql", "postgresql", "mongodb"}
 
-var everyPath = client.SettingPath("every")
+var everyPath = jobtext.SettingPath("every")
 
 // whenView is the choice of the step "review" between once, on a schedule and continuously.
 type whenView struct {
@@ -37,7 +40,7 @@ type whenView struct {
 	OffersLog, UsesLog bool
 	// At and Scheduler fill the form of the schedule. IsInstalled says that they are those of the job's schedule.
 	At          string
-	Scheduler   client.Scheduler
+	Scheduler   schedules.Scheduler
 	IsInstalled bool
 	// InFile says that the job file has the schedule, so the form does not change it.
 	InFile bool
@@ -46,7 +49,7 @@ type whenView struct {
 	Zone   string
 	File   string
 	// Variables have the values of the schedule. The values in the draft are only for trials.
-	Variables []client.Variable
+	Variables []draft.Variable
 	// Warning is the key of a text that says why the job does not suit the choice. It may be empty.
 	Warning string
 }
@@ -54,14 +57,14 @@ type whenView struct {
 // draftSchedule is what an open page knows of the schedule of its job.
 type draftSchedule struct {
 	isChosen  bool
-	installed *client.Schedule
+	installed *schedules.Schedule
 }
 
 // schedule asks cron and systemd once for each page. If they do not answer, the job counts as having no schedule.
 func (e *editor) schedule() draftSchedule {
 	s, _ := stateOf[recent[draftSchedule]](e.Server).get(e.id, false, func() (s draftSchedule, err error) {
 		if e.draft.File() != "" {
-			s.installed, err = e.client.InstalledSchedule(e.ctx, e.name())
+			s.installed, err = schedules.Installed(e.ctx, e.client, e.name())
 		}
 		s.isChosen = s.installed != nil
 		return s, err
@@ -70,14 +73,14 @@ func (e *editor) schedule() draftSchedule {
 }
 
 func (e *editor) showWhen(every field, mode plugins.LoadMode) *whenView {
-	v := &whenView{Choice: whenOnce, Every: every, UsesLog: e.text.UsesLog(), At: "0 2 * * *", Scheduler: client.Cron, File: e.draft.File(),
+	v := &whenView{Choice: whenOnce, Every: every, UsesLog: jobedit.UsesLog(e.text), At: "0 2 * * *", Scheduler: schedules.Cron, File: e.draft.File(),
 		IsTeam: e.team != nil}
 	schedule := e.schedule()
 	if s := schedule.installed; s != nil {
 		v.At, v.Scheduler, v.IsInstalled = s.At, s.Scheduler, true
 		v.Zone, v.InFile = s.Zone, s.InFile
 	}
-	isFullCopy := !e.text.IsIncremental() && mode != plugins.LoadSync
+	isFullCopy := !jobedit.IsIncremental(e.text) && mode != plugins.LoadSync
 	switch {
 	case every.IsSet:
 		ability := e.draft.SyncAbility(e.text)
@@ -100,14 +103,14 @@ func (e *editor) takeScheduledParams() {
 	if e.draft.File() == "" {
 		return
 	}
-	o, _ := e.client.InstalledScheduleOptions(e.ctx, filepath.Join(e.jobs.Name(), e.draft.File())) // the page then asks for values
+	o, _ := schedules.InstalledOptions(e.ctx, e.client, filepath.Join(e.jobs.Name(), e.draft.File())) // the page then asks for values
 	for name, value := range o.Params {
 		e.draft.SetParam(name, value)
 	}
 }
 
 // scheduledVariables proposes a value from a trial only if the schedule has none, and if it follows the clock.
-func (e *editor) scheduledVariables() []client.Variable {
+func (e *editor) scheduledVariables() []draft.Variable {
 	f, _ := e.scheduleFormOf(e.draft.File(), []byte(e.text.String())) // the installation meets the same error
 	trials := e.draft.Params(e.text)
 	for i, v := range f.Variables {
@@ -119,7 +122,7 @@ func (e *editor) scheduledVariables() []client.Variable {
 }
 
 func (e *editor) proposedInterval() string {
-	if e.text.UsesLog() {
+	if jobedit.UsesLog(e.text) {
 		return intervalWithLog
 	}
 	return intervalWithoutLog
@@ -138,7 +141,7 @@ func editWhen(e *editor) error {
 		return e.text.Set(everyPath, cmp.Or(e.text.Text(everyPath), e.proposedInterval()))
 	case "useLog":
 		isProposed := e.text.Text(everyPath) == e.proposedInterval()
-		if err := e.text.SetUsesLog(value != ""); err != nil || !isProposed {
+		if err := jobedit.SetUsesLog(e.text, value != ""); err != nil || !isProposed {
 			return err
 		}
 		return e.text.Set(everyPath, e.proposedInterval())

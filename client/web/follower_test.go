@@ -10,7 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/accept"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
@@ -25,9 +27,9 @@ func (s *testShop) follow() (text string) {
 	s.u.postJSON("/runs", `{"file": "follow.json", "run_id": "follow"}`).want(200)
 	s.u.t.Cleanup(func() {
 		ctx := context.WithoutCancel(s.u.t.Context())
-		active, _ := s.u.client.List(ctx, client.ListOptions{Backend: client.Local})
+		active, _ := runhandle.List(ctx, s.u.client, runhandle.ListOptions{Backend: operation.Local})
 		for _, row := range active {
-			if run, err := s.u.client.Find(ctx, row.RunID, client.FindOptions{Backend: client.Local}); err == nil {
+			if run, err := runhandle.Find(ctx, s.u.client, row.RunID, runhandle.FindOptions{Backend: operation.Local}); err == nil {
 				run.Kill(ctx, "")
 			}
 		}
@@ -47,7 +49,7 @@ func (s *testShop) awaitCount(query string, want int) {
 }
 
 func (u *testUI) activeRuns() (ids []string) {
-	rows, err := u.client.List(u.t.Context(), client.ListOptions{Backend: client.Local})
+	rows, err := runhandle.List(u.t.Context(), u.client, runhandle.ListOptions{Backend: operation.Local})
 	failOn(u.t, err)
 	for _, row := range rows {
 		ids = append(ids, row.RunID)
@@ -130,12 +132,12 @@ func TestAnswerOutlastsTheRoundOfItsQuestion(t *testing.T) {
 	s.exec(s.to, "CREATE TABLE items (id INTEGER PRIMARY KEY, mail TEXT); INSERT INTO items VALUES (9, 'own')")
 	s.follow()
 	u.await("/runs/follow", "Your decision")
-	run, err := u.client.Find(t.Context(), "follow", client.FindOptions{})
+	run, err := runhandle.Find(t.Context(), u.client, "follow", runhandle.FindOptions{})
 	failOn(t, err)
-	first, err := run.Questions(t.Context())
+	first, err := accept.Questions(t.Context(), run)
 	failOn(t, err)
 	failOn(t, cluster.Await(t.Context(), time.Minute, "the next round", func(ctx context.Context) error {
-		if now, err := run.Questions(ctx); err != nil || len(now) == 0 || now[0].RunID == first[0].RunID {
+		if now, err := accept.Questions(ctx, run); err != nil || len(now) == 0 || now[0].RunID == first[0].RunID {
 			return fmt.Errorf("the questions are %v: %v", now, err)
 		}
 		return nil

@@ -13,7 +13,7 @@ import (
 )
 
 // request returns a request for the route, with any values in its path.
-func (r route) request(u *testUI, body io.Reader) *http.Request {
+func (r urlRoute) request(u *testUI, body io.Reader) *http.Request {
 	method, path, _ := strings.Cut(r.pattern, " ")
 	return u.newRequest(method, regexp.MustCompile(`\{[^}]*\}`).ReplaceAllString(strings.TrimSuffix(path, "{$}"), "x"), body)
 }
@@ -21,7 +21,7 @@ func (r route) request(u *testUI, body io.Reader) *http.Request {
 func TestEveryRouteNeedsTheToken(t *testing.T) {
 	u, other := newTestUI(t), newTestUI(t)
 	link, _ := url.Parse(u.Link(80))
-	for _, route := range append(u.routes, route{pattern: "GET /unknown"}, route{pattern: "POST /login"}, route{pattern: "GET /api/../runs"}) {
+	for _, route := range append(u.routes, urlRoute{pattern: "GET /unknown"}, urlRoute{pattern: "POST /login"}, urlRoute{pattern: "GET /api/../runs"}) {
 		for name, give := range map[string]func(*http.Request){
 			"nothing":            func(*http.Request) {},
 			"an empty cookie":    func(r *http.Request) { r.AddCookie(&http.Cookie{Name: u.cookie.Name}) },

@@ -3,11 +3,11 @@ package web
 import (
 	"slices"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/connections"
 )
 
-func homeRoutes() []route {
-	return []route{{"GET /{$}", viewers, shows, (*call).home}}
+func homeRoutes() []urlRoute {
+	return []urlRoute{{"GET /{$}", viewers, shows, (*call).home}}
 }
 
 // tile is a number on the start page, with the list behind it.
@@ -24,16 +24,16 @@ func (c *call) home() error {
 	runs, g := c.allRuns()
 	count := func(f runFilter) int { return len(f.apply(slices.Clone(runs))) }
 	failed := count(runFilter{State: "failed", Days: "1"})
-	connections := c.client.Connections()
+	named := connections.List(c.client)
 	return c.list("home", "home", struct {
 		listPage
 		Tiles       []tile
 		Runs        []listedRun
-		Connections []client.Connection
+		Connections []connections.Connection
 	}{listPage{Gaps: g, rights: c.rights()}, []tile{
 		{c.text("home.active"), "/runs?state=active", count(runFilter{State: "active"}), false},
 		{c.text("home.succeeded"), "/runs?state=succeeded&days=1", count(runFilter{State: "succeeded", Days: "1"}), false},
 		{c.text("home.failed"), "/runs?state=failed&days=1", failed, failed > 0},
 		{c.text("layout.jobs"), "/jobs", len(c.jobFiles().items), false},
-	}, runs[:min(len(runs), recentRuns)], connections[:min(len(connections), 6)]})
+	}, runs[:min(len(runs), recentRuns)], named[:min(len(named), 6)]})
 }

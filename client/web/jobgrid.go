@@ -9,8 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/route"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 const (
@@ -32,7 +35,7 @@ type jobGrid struct {
 type gridRun struct {
 	listedRun
 	// State is the result of lookOf.
-	State  client.State
+	State  job.State
 	Rows   int64
 	Took   time.Duration
 	tables map[string]gridCell
@@ -42,7 +45,7 @@ type gridRun struct {
 
 // gridCell is a table in a run. State is empty if the run lacks it.
 type gridCell struct {
-	State       client.State
+	State       job.State
 	Kind        string // of the cause
 	Rows, Dirty int64
 	Took        time.Duration
@@ -58,7 +61,7 @@ type gridRow struct {
 func (r gridRow) Last() gridCell { return r.Cells[len(r.Cells)-1] }
 
 // LookOf returns the state that the grid shows for a run. It knows more than the list of a cluster.
-func (g jobGrid) LookOf(run listedRun) client.State {
+func (g jobGrid) LookOf(run listedRun) job.State {
 	if i := slices.IndexFunc(g.Runs, func(r gridRun) bool { return r.key() == run.key() }); i >= 0 {
 		return g.Runs[i].State
 	}
@@ -75,7 +78,7 @@ func (c *call) gridOf(file listedFile, runs []listedRun) jobGrid {
 	read := columns.get(tablePace, func(ctx context.Context) (list []gridRun, _ error) {
 		for _, run := range slices.Backward(runs[:min(len(runs), runsOfGrid)]) {
 			i := slices.IndexFunc(known, func(k gridRun) bool { return k.listedRun == run })
-			if i >= 0 && run.State == client.Succeeded && known[i].tables != nil {
+			if i >= 0 && run.State == job.StateSucceeded && known[i].tables != nil {
 				list = append(list, known[i])
 			} else {
 				list = append(list, c.readGridRun(ctx, run))
@@ -101,7 +104,7 @@ func gridTables(runs []gridRun) []string {
 	ranks := map[string]int{}
 	for _, run := range runs {
 		for name, cell := range run.tables {
-			if ranks[name] = 1; cell.State == client.Failed {
+			if ranks[name] = 1; cell.State == job.StateFailed {
 				ranks[name] = 0
 			}
 		}
@@ -115,7 +118,7 @@ func gridTables(runs []gridRun) []string {
 // readGridRun reads a column. An unreadable run has only its state, and its own page says why.
 func (s *Server) readGridRun(ctx context.Context, listed listedRun) gridRun {
 	column := gridRun{listedRun: listed, State: listed.Look(), Rows: -1, Took: time.Duration(listed.ElapsedSeconds) * time.Second}
-	run, err := s.client.Find(ctx, listed.RunID, client.FindOptions{Backend: client.Backend(listed.Backend)})
+	run, err := runhandle.Find(ctx, s.client, listed.RunID, runhandle.FindOptions{Backend: operation.Backend(listed.Backend)})
 	if err != nil {
 		return column
 	}
@@ -123,7 +126,7 @@ func (s *Server) readGridRun(ctx context.Context, listed listedRun) gridRun {
 	if err != nil {
 		return column
 	}
-	tables := []client.TableResult{{State: listed.State, Counters: status.Counters}}
+	tables := []job.TableResult{{State: listed.State, Counters: status.Counters}}
 	outcome := backend.OutcomeSoFar(status.Snapshot)
 	if r := status.Result; r != nil {
 		column.Took = time.Duration(r.DurationMillis) * time.Millisecond
@@ -139,7 +142,7 @@ func (s *Server) readGridRun(ctx context.Context, listed listedRun) gridRun {
 		}
 	}
 	if spec, err := run.Spec(ctx); err == nil { // else the row has the name in the job
-		from, _ := spec.Endpoints()
+		from, _ := route.Endpoints(spec)
 		column.object = from.Object
 	}
 	column.tables = make(map[string]gridCell, len(tables))

@@ -8,13 +8,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/identity"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/position"
 	"github.com/weft-hadoop/weft/client/internal/team"
 )
 
-func jobListRoutes() []route {
-	return []route{{"GET /jobs", viewers, shows, (*call).jobList}}
+func jobListRoutes() []urlRoute {
+	return []urlRoute{{"GET /jobs", viewers, shows, (*call).jobList}}
 }
 
 const (
@@ -22,11 +23,11 @@ const (
 	somePositions = 20
 )
 
-// listedFile is a JSON file in the job folder. JobSummary is nil if it is no job.
+// listedFile is a JSON file in the job folder. Summary is nil if it is no job.
 type listedFile struct {
-	*client.JobSummary
+	*jobload.Summary
 	File     string
-	Digest   string // of the text that JobSummary describes
+	Digest   string // of the text that Summary describes
 	identity identity.Identity
 	names    jobNames
 	size     int64
@@ -54,7 +55,7 @@ func (s *Server) jobFiles() listed[listedFile] {
 func (s *Server) readJobFiles(ctx context.Context, before map[string]listedFile) (jobs []listedFile, known map[string]listedFile, err error) {
 	known = map[string]listedFile{}
 	err = team.WalkJobFiles(ctx, s.jobs.FS(), func(name string) {
-		if known[name] = s.listFile(name, before[name]); known[name].JobSummary != nil {
+		if known[name] = s.listFile(name, before[name]); known[name].Summary != nil {
 			jobs = append(jobs, known[name])
 		}
 	})
@@ -74,7 +75,7 @@ func (s *Server) listFile(name string, before listedFile) listedFile {
 	if err != nil {
 		return listedFile{}
 	}
-	return s.withIdentity(listedFile{JobSummary: s.client.Summarize(name, text), File: name, Digest: s.seenDigest(text), names: namesIn(text),
+	return s.withIdentity(listedFile{Summary: jobload.Summarize(s.client, name, text), File: name, Digest: s.seenDigest(text), names: namesIn(text),
 		size: info.Size(), changed: info.ModTime()})
 }
 
@@ -82,7 +83,7 @@ func (s *Server) listFile(name string, before listedFile) listedFile {
 type listedJob struct {
 	listedFile
 	Runs          []listedRun // the newest first
-	Positions     []client.Position
+	Positions     []position.Position
 	PositionCount int
 }
 

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/jobfile/yamltext"
@@ -41,14 +41,14 @@ var (
 
 // withName returns the text of a draft with a name, and otherwise as it is. An unusual form of YAML stays unchanged.
 func withName(text, name string) (string, error) {
-	return withWrittenName(text, client.Literal(name))
+	return withWrittenName(text, jobtext.Literal(name))
 }
 
 // withWrittenName is withName for a name as a file has it, perhaps with variables.
 func withWrittenName(text, name string) (string, error) {
-	t := client.NewJobText(text)
+	t := jobtext.New(text)
 	if !t.IsYAML() {
-		err := t.Set(client.JobPath{"name"}, name)
+		err := t.Set(jobtext.Path{"name"}, name)
 		return t.String(), err
 	}
 	line := "name: " + `"` + jsontree.Quote(name) + `"`

@@ -7,13 +7,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/notices"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // jobNotices lists who hears of a job. CanEdit says that the page can change the job's own receivers.
 type jobNotices struct {
-	Receivers []client.NoticeReceiver
+	Receivers []notices.Receiver
 	CanEdit   bool
 }
 
@@ -23,12 +26,12 @@ func (c *call) noticesOf(file string) *jobNotices {
 	if err != nil {
 		return nil
 	}
-	j, err := c.client.Load(filepath.Join(c.jobs.Name(), file), c.loadOptionsFor(file, text))
+	j, err := jobload.Load(c.client, filepath.Join(c.jobs.Name(), file), c.loadOptionsFor(file, text))
 	if err != nil {
 		return nil
 	}
-	t := client.NewJobText(string(text))
-	return &jobNotices{c.client.NoticeReceivers(j), !c.options.ReadOnly && t.IsValid()}
+	t := jobtext.New(string(text))
+	return &jobNotices{notices.Receivers(c.client, j), !c.options.ReadOnly && t.IsValid()}
 }
 
 func (c *call) testNotices() error {
@@ -36,7 +39,7 @@ func (c *call) testNotices() error {
 	if err != nil {
 		return err
 	}
-	return c.fragment("notices.tested", c.client.TestNotices(c.ctx, j))
+	return c.fragment("notices.tested", notices.Test(c.ctx, c.client, j))
 }
 
 // addReceiver adds a chat or a webhook. Its URL and its secret are stored like passwords.
@@ -56,12 +59,12 @@ func (c *call) addReceiver() error {
 	if err := receiver.Check(); err != nil {
 		return c.refusal(http.StatusBadRequest, "notices.wrong", "", err.Error())
 	}
-	return c.editSeenFile(func(d *client.Draft, t *client.JobText) error {
-		path := client.SettingPath("notices", name)
-		if t.Get(path) != nil || slices.ContainsFunc(c.client.NoticeReceivers(nil), func(r client.NoticeReceiver) bool { return r.Name == name }) {
+	return c.editSeenFile(func(d *draft.Draft, t *jobtext.Text) error {
+		path := jobtext.SettingPath("notices", name)
+		if t.Get(path) != nil || slices.ContainsFunc(notices.Receivers(c.client, nil), func(r notices.Receiver) bool { return r.Name == name }) {
 			return c.refusal(http.StatusConflict, "notices.taken", "", name)
 		}
-		if err := t.Set(path, client.JobObject{"format", format, "on", events}); err != nil {
+		if err := t.Set(path, jobtext.Pairs{"format", format, "on", events}); err != nil {
 			return err
 		}
 		if err := d.SetSecret(t, path.To("url"), address); err != nil || secret == "" {
@@ -72,18 +75,18 @@ func (c *call) addReceiver() error {
 }
 
 func (c *call) removeReceiver() error {
-	return c.editSeenFile(func(_ *client.Draft, t *client.JobText) error {
-		return t.Remove(client.SettingPath("notices", c.r.PostFormValue("name")))
+	return c.editSeenFile(func(_ *draft.Draft, t *jobtext.Text) error {
+		return t.Remove(jobtext.SettingPath("notices", c.r.PostFormValue("name")))
 	})
 }
 
 // editSeenFile saves a change of a job file unless it leaves a mistake, and shows the job again.
-func (c *call) editSeenFile(edit func(*client.Draft, *client.JobText) error) error {
+func (c *call) editSeenFile(edit func(*draft.Draft, *jobtext.Text) error) error {
 	file, text, err := c.seenFile()
 	if err != nil {
 		return err
 	}
-	d, t, err := c.client.OpenDraft(file, text)
+	d, t, err := draft.Open(c.client, file, text)
 	if err != nil {
 		return err
 	}

@@ -5,12 +5,16 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/position"
+	"github.com/weft-hadoop/weft/client/internal/targets"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
-func jobPageRoutes() []route {
-	return []route{
+func jobPageRoutes() []urlRoute {
+	return []urlRoute{
 		{"GET /job", viewers, shows, (*call).jobPage},
 		{"POST /job/loads", editors, connects, (*call).listLoads},
 		{"POST /job/leftovers", editors, connects, (*call).listLeftovers},
@@ -32,14 +36,14 @@ type jobView struct {
 	Address string
 	Gaps    gaps
 	// On is where the job has last run. Its positions are there.
-	On client.Backend
+	On operation.Backend
 
 	RunCount          int
 	Last, LastSuccess *listedRun
 	Grid              jobGrid
 	Rows, Time        trend
 
-	Positions     []client.Position
+	Positions     []position.Position
 	MorePositions int
 	Notices       *jobNotices
 	// Planned is nil without a team.
@@ -64,10 +68,10 @@ func (c *call) shownJob() (listedFile, error) {
 		return listedFile{}, err
 	}
 	file := c.withScheduledParams(c.listFile(name, listedFile{}))
-	if file.JobSummary == nil && c.wasJobOfTeam(file, name) {
-		return listedFile{JobSummary: &client.JobSummary{Name: name, Mistakes: 1}, File: name, Digest: file.Digest}, nil
+	if file.Summary == nil && c.wasJobOfTeam(file, name) {
+		return listedFile{Summary: &jobload.Summary{Name: name, Mistakes: 1}, File: name, Digest: file.Digest}, nil
 	}
-	if file.JobSummary == nil {
+	if file.Summary == nil {
 		return file, c.refusal(http.StatusNotFound, "job.unknown", "", name)
 	}
 	return file, nil
@@ -95,7 +99,7 @@ func (c *call) checkTeamFile(name string) error {
 }
 
 func (c *call) jobPage() (err error) {
-	v := &jobView{rights: c.rights(), Address: c.r.URL.RequestURI(), On: client.Local}
+	v := &jobView{rights: c.rights(), Address: c.r.URL.RequestURI(), On: operation.Local}
 	if v.listedFile, err = c.shownJob(); err != nil {
 		return err
 	}
@@ -105,9 +109,9 @@ func (c *call) jobPage() (err error) {
 	own := ownPositions(positions, runs)(v.listedFile)
 	runs = v.ownRuns(runs)
 	if v.RunCount = len(runs); v.RunCount > 0 {
-		v.Last, v.On = &runs[0], client.Backend(runs[0].Backend)
+		v.Last, v.On = &runs[0], operation.Backend(runs[0].Backend)
 	}
-	if i := slices.IndexFunc(runs, func(r listedRun) bool { return r.State == client.Succeeded }); i >= 0 {
+	if i := slices.IndexFunc(runs, func(r listedRun) bool { return r.State == job.StateSucceeded }); i >= 0 {
 		v.LastSuccess = &runs[i]
 	}
 	v.Grid = c.gridOf(v.listedFile, runs)
@@ -140,11 +144,11 @@ func (c *call) listLoads() error {
 	if err != nil {
 		return err
 	}
-	on := client.Local
-	if client.Backend(c.r.PostFormValue("backend")).IsCluster() {
+	on := operation.Local
+	if operation.Backend(c.r.PostFormValue("backend")).IsCluster() {
 		on = c.client.Cluster()
 	}
-	loads, err := c.client.Loads(c.ctx, on, j)
+	loads, err := targets.Loads(c.ctx, c.client, on, j)
 	if err != nil {
 		return err
 	}
@@ -153,10 +157,10 @@ func (c *call) listLoads() error {
 }
 
 // seenJob loads the job file of a form, if it is still the text that the user has seen.
-func (c *call) seenJob() (*client.Job, error) {
+func (c *call) seenJob() (*jobload.Job, error) {
 	file, text, err := c.seenFile()
 	if err != nil {
 		return nil, err
 	}
-	return c.client.Load(filepath.Join(c.jobs.Name(), file), c.loadOptionsFor(file, text))
+	return jobload.Load(c.client, filepath.Join(c.jobs.Name(), file), c.loadOptionsFor(file, text))
 }

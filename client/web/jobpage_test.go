@@ -13,7 +13,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/route"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // takeAction sends the form of the main button of a failed run, and returns the run that follows.
@@ -118,9 +119,9 @@ func TestEndpointsHaveNoLogin(t *testing.T) {
 		"jdbc:oracle:thin:etl/x@//db:1521/erp":                 "db:1521/erp",
 		"sqlite:/data/a.db":                                    "/data/a.db",
 	} {
-		var spec client.Spec
+		var spec job.Spec
 		spec.Reader.Config, spec.Writer.Config = fmt.Appendf(nil, `{"connection": [{"jdbcUrl": [%q]}]}`, address), []byte("{}")
-		if from, _ := spec.Endpoints(); from.Address() != want {
+		if from, _ := route.Endpoints(&spec); from.Address() != want {
 			t.Errorf("%s is shown as %s", address, from.Address())
 		}
 	}

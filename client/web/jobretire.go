@@ -4,12 +4,13 @@ import (
 	"context"
 	"slices"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/retirement"
+	"github.com/weft-hadoop/weft/internal/migrate/retire"
 )
 
 // retirementView lists what a job has left, or what was removed.
 type retirementView struct {
-	*client.Retirement
+	*retirement.Report
 	// File and Digest identify the text of the job that the user has seen.
 	File, Digest string
 	More         int
@@ -28,12 +29,12 @@ func (c *call) showRetirement(ctx context.Context, removes bool) error {
 	if err != nil {
 		return err
 	}
-	report, err := c.client.Retire(ctx, client.RetireOptions{Job: j, Remove: removes})
+	report, err := retirement.Retire(ctx, c.client, retirement.Options{Job: j, Remove: removes})
 	if err != nil {
 		return err
 	}
-	hasHadSchedule := slices.ContainsFunc(report.Items, func(item client.Leftover) bool { return item.Where == "scheduler" })
-	isComplete := len(report.Problems) == 0 && !slices.ContainsFunc(report.Items, func(item client.Leftover) bool { return item.Stays != "" })
+	hasHadSchedule := slices.ContainsFunc(report.Items, func(item retire.Item) bool { return item.Where == "scheduler" })
+	isComplete := len(report.Problems) == 0 && !slices.ContainsFunc(report.Items, func(item retire.Item) bool { return item.Stays != "" })
 	if removes && c.team != nil {
 		if err := c.team.dispatcher.ReadSchedules(); err != nil {
 			c.team.OnProblem(err) // the job is retired all the same

@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/draft"
 	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // scheduleView is a schedule with what its buttons need. Schedule is nil if the job has none.
 type scheduleView struct {
-	*client.Schedule
+	*schedules.Schedule
 	Job       listedFile
 	CanChange bool
 	IsTeam    bool
@@ -21,7 +21,7 @@ type scheduleView struct {
 	Command string
 	Submits bool
 	// Variables has the variables of an installed schedule. Fields has the posted variables of a planned one.
-	Variables   []client.Variable
+	Variables   []draft.Variable
 	Fields      map[string]string
 	HidesValues bool
 	// Children are the job files that wait for this one.
@@ -34,7 +34,7 @@ func (c *call) installedSchedule() error {
 	if err != nil {
 		return err
 	}
-	s, err := c.client.InstalledSchedule(c.ctx, filepath.Join(c.jobs.Name(), file.File))
+	s, err := schedules.Installed(c.ctx, c.client, filepath.Join(c.jobs.Name(), file.File))
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func (c *call) installedSchedule() error {
 	if err != nil {
 		return err
 	}
-	v.Variables = slices.DeleteFunc(f.Variables, func(v client.Variable) bool { return !v.IsSet })
+	v.Variables = slices.DeleteFunc(f.Variables, func(v draft.Variable) bool { return !v.IsSet })
 	if c.team != nil {
 		v.Children = c.team.dispatcher.Children(file.File)
 	}
@@ -64,7 +64,7 @@ func (c *call) planSchedule() error {
 		return err
 	}
 	path, o := filepath.Join(c.jobs.Name(), file.File), c.postedOptions(f)
-	s, err := c.client.PlanSchedule(path, o)
+	s, err := schedules.Plan(c.client, path, o)
 	if err != nil {
 		return c.withVariableHint(err)
 	}
@@ -92,8 +92,8 @@ func (c *call) installSchedule() error {
 	return c.installAndShow(file, c.postedOptions(f))
 }
 
-func (c *call) installAndShow(file string, o client.ScheduleOptions) error {
-	if _, err := c.client.InstallSchedule(c.ctx, filepath.Join(c.jobs.Name(), file), o); err != nil {
+func (c *call) installAndShow(file string, o schedules.Options) error {
+	if _, err := schedules.Install(c.ctx, c.client, filepath.Join(c.jobs.Name(), file), o); err != nil {
 		return c.withVariableHint(err)
 	}
 	return c.showJob(file)
@@ -111,7 +111,7 @@ func (c *call) removeSchedule() error {
 	if err != nil {
 		return err
 	}
-	if _, err := c.client.RemoveSchedule(c.ctx, filepath.Join(c.jobs.Name(), file.File)); err != nil {
+	if _, err := schedules.Remove(c.ctx, c.client, filepath.Join(c.jobs.Name(), file.File)); err != nil {
 		return err
 	}
 	return c.showJob(file.File)
@@ -126,7 +126,7 @@ func (c *call) removeStartsInFile() error {
 	if err := schedules.RefuseIfParent(filepath.Join(c.jobs.Name(), file)); err != nil {
 		return err
 	}
-	d, t, err := c.client.OpenDraft(file, text)
+	d, t, err := draft.Open(c.client, file, text)
 	if err != nil {
 		return err
 	}
@@ -137,8 +137,8 @@ func (c *call) removeStartsInFile() error {
 }
 
 // installCommand returns "" for a CronJob. It has the flags of this server, so that scheduled runs find the same positions.
-func (s *Server) installCommand(path string, planned *client.Schedule, chosen client.ScheduleOptions) string {
-	if planned.Scheduler == client.CronJob {
+func (s *Server) installCommand(path string, planned *schedules.Schedule, chosen schedules.Options) string {
+	if planned.Scheduler == schedules.CronJob {
 		return ""
 	}
 	o := s.options.Client

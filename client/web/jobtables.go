@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
 )
@@ -100,13 +102,13 @@ func (s *Server) tablesOfRuns(files []listedFile, runs []listedRun) map[string][
 	for file, own := range runsByFile(slices.DeleteFunc(slices.Clone(files), func(f listedFile) bool { return !f.names.hasRules }), runs) {
 		for _, r := range own {
 			newest, filesOfRun[r.RunID] = append(newest, r), append(filesOfRun[r.RunID], file)
-			if r.State != client.Failed { // a failed one may not have known its tables
+			if r.State != job.StateFailed { // a failed one may not have known its tables
 				break
 			}
 		}
 	}
 	state := stateOf[listedTables](s)
-	all, _ := fromBoth(s, &state.local, &state.cluster, func(ctx context.Context, on client.Backend) ([]tablesOfRun, error) {
+	all, _ := fromBoth(s, &state.local, &state.cluster, func(ctx context.Context, on operation.Backend) ([]tablesOfRun, error) {
 		known := map[string]tablesOfRun{}
 		for _, r := range slices.Concat(state.local.items(), state.cluster.items()) {
 			known[r.run] = r
@@ -134,7 +136,7 @@ func (s *Server) tablesOfRuns(files []listedFile, runs []listedRun) map[string][
 
 // readTablesOfRun returns the zero value if the run may still list its tables, or cannot be read.
 func (s *Server) readTablesOfRun(ctx context.Context, listed listedRun) tablesOfRun {
-	run, err := s.client.Find(ctx, listed.RunID, client.FindOptions{Backend: client.Backend(listed.Backend)})
+	run, err := runhandle.Find(ctx, s.client, listed.RunID, runhandle.FindOptions{Backend: operation.Backend(listed.Backend)})
 	if err != nil {
 		return tablesOfRun{}
 	}

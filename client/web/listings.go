@@ -5,15 +5,20 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/client/internal/identity"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/position"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // listings has the runs and positions of both back ends.
 type listings struct {
 	localRuns, clusterRuns           listing[listedRun]
-	localPositions, clusterPositions listing[client.Position]
+	localPositions, clusterPositions listing[position.Position]
 }
 
 func (h *listings) close() {
@@ -25,13 +30,13 @@ func (h *listings) close() {
 
 // listedRun is a run in a list.
 type listedRun struct {
-	client.Summary
+	backend.Summary
 	// identity says to which job the run belongs; nil if only the name is known.
 	identity *identity.Identity
 }
 
 // Link is the address of the run's page.
-func (r listedRun) Link() string { return runLink(r.RunID, client.Backend(r.Backend), "") }
+func (r listedRun) Link() string { return runLink(r.RunID, operation.Backend(r.Backend), "") }
 
 // TableLink is the address of the run's page with a search for a table.
 func (r listedRun) TableLink(table string) string { return r.Link() + "&q=" + url.QueryEscape(table) }
@@ -39,19 +44,19 @@ func (r listedRun) TableLink(table string) string { return r.Link() + "&q=" + ur
 // gaps says what a list of both back ends lacks, for the template "lists.gaps".
 type gaps struct {
 	LocalPending, ClusterPending bool
-	Local, Cluster               *client.Error
+	Local, Cluster               *apierror.Error
 	HasCluster                   bool
 	// On is the cluster of the site.
-	On client.Backend
+	On operation.Backend
 }
 
 // Pending reports whether a back end has not answered yet.
 func (g gaps) Pending() bool { return g.LocalPending || g.ClusterPending }
 
 // fromBoth returns the items of both back ends in a new list.
-func fromBoth[T any](s *Server, local, cluster *listing[T], read func(context.Context, client.Backend) ([]T, error)) ([]T, gaps) {
+func fromBoth[T any](s *Server, local, cluster *listing[T], read func(context.Context, operation.Backend) ([]T, error)) ([]T, gaps) {
 	there := cluster.get(clusterPace, func(ctx context.Context) ([]T, error) { return read(ctx, s.client.Cluster()) })
-	here := local.get(localPace, func(ctx context.Context) ([]T, error) { return read(ctx, client.Local) })
+	here := local.get(localPace, func(ctx context.Context) ([]T, error) { return read(ctx, operation.Local) })
 	g := gaps{!here.ready, !there.ready, s.problemOf(here.err), s.problemOf(there.err), there.ready, s.client.Cluster()}
 	if g.Cluster != nil && g.Cluster.Code == errcode.NoHadoopConf {
 		g.Cluster, g.HasCluster = nil, false
@@ -59,7 +64,7 @@ func fromBoth[T any](s *Server, local, cluster *listing[T], read func(context.Co
 	return slices.Concat(here.items, there.items), g
 }
 
-var allStates = []client.State{client.Accepted, client.Running, client.Succeeded, client.Failed, client.Killed}
+var allStates = []job.State{job.StateAccepted, job.StateRunning, job.StateSucceeded, job.StateFailed, job.StateKilled}
 
 // allRuns returns every run once, the newest first.
 func (s *Server) allRuns() ([]listedRun, gaps) {
@@ -72,8 +77,8 @@ func (s *Server) allRuns() ([]listedRun, gaps) {
 }
 
 // readRuns asks a back end, or both, for every run.
-func (s *Server) readRuns(ctx context.Context, on client.Backend) (runs []listedRun, _ error) {
-	rows, err := s.client.List(ctx, client.ListOptions{Backend: on, States: allStates})
+func (s *Server) readRuns(ctx context.Context, on operation.Backend) (runs []listedRun, _ error) {
+	rows, err := runhandle.List(ctx, s.client, runhandle.ListOptions{Backend: on, States: allStates})
 	seen := make(map[[3]string]bool, len(rows))
 	for _, row := range rows { // a resumed run has several applications
 		if key := [3]string{row.Backend, row.User, row.RunID}; !seen[key] {
@@ -84,16 +89,16 @@ func (s *Server) readRuns(ctx context.Context, on client.Backend) (runs []listed
 }
 
 // allPositions returns the positions by the names of their jobs; see ownPositions. They are values of rows, so only an editor gets them.
-func (c *call) allPositions() (map[string][]client.Position, gaps) {
+func (c *call) allPositions() (map[string][]position.Position, gaps) {
 	if !c.seesValues() {
 		return nil, gaps{}
 	}
 	s := c.Server
 	h := stateOf[listings](s)
-	all, g := fromBoth(s, &h.localPositions, &h.clusterPositions, func(ctx context.Context, on client.Backend) ([]client.Position, error) {
-		return s.client.Positions(ctx, on)
+	all, g := fromBoth(s, &h.localPositions, &h.clusterPositions, func(ctx context.Context, on operation.Backend) ([]position.Position, error) {
+		return position.List(ctx, s.client, on)
 	})
-	byJob := map[string][]client.Position{}
+	byJob := map[string][]position.Position{}
 	for _, p := range all {
 		byJob[p.Job] = append(byJob[p.Job], p)
 	}

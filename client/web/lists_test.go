@@ -11,7 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
@@ -33,17 +36,17 @@ func (u *testUI) await(path string, texts ...string) (a testAnswer) {
 }
 
 // runFile runs a job file to its end in this process.
-func (u *testUI) runFile(file, id string) *client.Result {
+func (u *testUI) runFile(file, id string) *job.Result {
 	u.t.Helper()
-	j, err := u.client.Load(file, client.LoadOptions{})
+	j, err := jobload.Load(u.client, file, jobload.Options{})
 	if err != nil {
 		u.t.Fatal(err)
 	}
-	run, err := u.client.Start(u.t.Context(), j, client.StartOptions{RunID: id, NoCheck: true})
+	run, err := start.Job(u.t.Context(), u.client, j, start.Options{RunID: id, NoCheck: true})
 	if err != nil {
 		u.t.Fatal(err)
 	}
-	result, err := run.Wait(u.t.Context(), client.WaitOptions{})
+	result, err := run.Wait(u.t.Context(), runhandle.WaitOptions{})
 	if err != nil {
 		u.t.Fatal(err)
 	}

@@ -6,13 +6,17 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobedit"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/outline"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 )
 
 // mappingRoutes serve the wizard's steps "tables" and "columns". Each request has the text of the job. An answer has
 // the new text, if the field "act" has changed it.
-func mappingRoutes() []route {
-	return []route{
+func mappingRoutes() []urlRoute {
+	return []urlRoute{
 		{"POST /editor/tables", editors, edits | connects, (*call).tablesStep},
 		{"POST /editor/keys", editors, edits | connects, (*call).tableKeys},
 		{"POST /editor/columns", editors, edits | connects, (*call).columnsStep},
@@ -28,12 +32,12 @@ func mappingStep(name string) step {
 // mapping is a request of one of these steps.
 type mapping struct {
 	*call
-	draft   *client.Draft
+	draft   *draft.Draft
 	name    string
-	text    *client.JobText
-	outline *client.Outline
+	text    *jobtext.Text
+	outline *outline.Outline
 	source  *knownSource // nil for a job with one table
-	tables  []client.SourceTable
+	tables  []tables.Assigned
 	// refused says why a run would refuse the rules. newText is set after a change.
 	refused error
 	newText string
@@ -41,10 +45,10 @@ type mapping struct {
 
 // knownSource is what a source has said. It is kept until the user reloads it.
 type knownSource struct {
-	catalogue *client.Catalogue
+	catalogue *outline.Catalogue
 	schemas   []string
-	keys      sync.Map // client.TableKey by label
-	columns   recent[*client.ColumnMap]
+	keys      sync.Map // outline.TableKey by label
+	columns   recent[*outline.ColumnMap]
 }
 
 // recent keeps the values that were used last.
@@ -95,20 +99,20 @@ func (c *call) mapping() (*mapping, error) {
 	return m, m.use(e.text, c.r.FormValue("act") == "reload")
 }
 
-func (m *mapping) load(text *client.JobText) (*client.Outline, error) {
+func (m *mapping) load(text *jobtext.Text) (*outline.Outline, error) {
 	return m.draft.Outline(m.name, text)
 }
 
 // use makes a text the current one. It lists the source if that is not known, or if anew is set.
-func (m *mapping) use(text *client.JobText, anew bool) error {
-	outline, err := m.load(text)
+func (m *mapping) use(text *jobtext.Text, anew bool) error {
+	loaded, err := m.load(text)
 	if err != nil {
 		return err
 	}
 	var source *knownSource
-	if !outline.IsSingle {
-		source, err = stateOf[recent[*knownSource]](m.Server).get(outline.SourceID(), anew, func() (*knownSource, error) {
-			catalogue, err := m.client.Catalogue(m.ctx, outline)
+	if !loaded.IsSingle {
+		source, err = stateOf[recent[*knownSource]](m.Server).get(loaded.SourceID(), anew, func() (*knownSource, error) {
+			catalogue, err := outline.ListCatalogue(m.ctx, m.client, loaded)
 			if err != nil {
 				return nil, err
 			}
@@ -118,15 +122,15 @@ func (m *mapping) use(text *client.JobText, anew bool) error {
 		if err != nil {
 			return err
 		}
-		m.tables, m.refused = source.catalogue.Tables(outline)
+		m.tables, m.refused = source.catalogue.Tables(loaded)
 	}
-	m.text, m.outline, m.source = text, outline, source
+	m.text, m.outline, m.source = text, loaded, source
 	return nil
 }
 
 // change edits a copy of the text, and keeps it only if it can be used.
-func (m *mapping) change(edit func(*client.RuleEditor) error) error {
-	e := &client.RuleEditor{Text: new(*m.text), Load: m.load}
+func (m *mapping) change(edit func(*jobedit.RuleEditor) error) error {
+	e := &jobedit.RuleEditor{Text: new(*m.text), Load: m.load}
 	if m.source != nil {
 		e.Catalogue = m.source.catalogue
 	}
@@ -144,11 +148,11 @@ func (m *mapping) change(edit func(*client.RuleEditor) error) error {
 }
 
 // table returns the table with a label; nil for a job with one table.
-func (m *mapping) table(label string) (*client.SourceTable, error) {
+func (m *mapping) table(label string) (*tables.Assigned, error) {
 	if m.outline.IsSingle {
 		return nil, nil
 	}
-	if i := slices.IndexFunc(m.tables, func(t client.SourceTable) bool { return t.Label == label }); i >= 0 {
+	if i := slices.IndexFunc(m.tables, func(t tables.Assigned) bool { return t.Label == label }); i >= 0 {
 		return &m.tables[i], nil
 	}
 	return nil, m.refusal(400, "tables.unknown", "tables.unknownHint", label)

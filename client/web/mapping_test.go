@@ -13,7 +13,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/planning"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
@@ -47,10 +48,10 @@ func (j *mappedJob) ask(route string, pairs ...string) testAnswer {
 // wantPlan compares the tables that a run would move. Hidden columns follow the name.
 func (j *mappedJob) wantPlan(want string) {
 	j.t.Helper()
-	loaded, err := j.client.Load("job.json", client.LoadOptions{Text: []byte(j.text)})
-	var plan *client.Plan
+	loaded, err := jobload.Load(j.client, "job.json", jobload.Options{Text: []byte(j.text)})
+	var plan *planning.Plan
 	if err == nil {
-		plan, err = j.client.Plan(j.t.Context(), loaded)
+		plan, err = planning.Make(j.t.Context(), j.client, loaded)
 	}
 	if err != nil {
 		j.t.Fatalf("%v\n%s", err, j.text)

@@ -7,7 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/jobedit"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/outline"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -21,9 +26,9 @@ type columnsView struct {
 	IsSingle           bool
 	MergedAs           string
 
-	Map        *client.ColumnMap // nil if there is no table, or a Problem
-	Problem    *client.Error
-	Unfinished *client.Error
+	Map        *outline.ColumnMap // nil if there is no table, or a Problem
+	Problem    *apierror.Error
+	Unfinished *apierror.Error
 	Filter     string
 	Search     string
 	OnlyMarked bool
@@ -39,21 +44,21 @@ type columnsView struct {
 
 type mistake struct {
 	Act, Subject, Value string
-	Problem             *client.Error
+	Problem             *apierror.Error
 }
 
 type columnRow struct {
-	client.ColumnEdit
+	jobedit.ColumnEdit
 	Index int
 	// Name is shown, and Written stands for it in the job.
 	Name, Written            string
 	IsNew                    bool
 	Type, Target, TargetType string
-	Remarks                  []client.Remark
+	Remarks                  []operation.Remark
 	HasLoss                  bool
 	// Way is keep, drop, own, or the expression of one of Masks.
 	Way     string
-	Masks   []client.Mask
+	Masks   []jobedit.Mask
 	Mistake mistake
 	// FieldType is the chosen one of FieldTypes, or empty. Only the columns of files offer a type and a key.
 	FieldType          string
@@ -63,14 +68,14 @@ type columnRow struct {
 }
 
 // masks returns those to choose from, the keyed ones first. A text is masked with stars, which other types cannot hold.
-func (r *columnRow) masks(keys []string) []client.Mask {
-	list := client.Masks(r.Name, keys)
+func (r *columnRow) masks(keys []string) []jobedit.Mask {
+	list := jobedit.Masks(r.Name, keys)
 	for i, mask := range list {
 		if r.isText && strings.HasPrefix(mask.Expression, "mask") {
 			list[i].Expression = strings.TrimSuffix(mask.Expression, ")") + ", '*', '*', '*')"
 		}
 	}
-	slices.SortStableFunc(list, func(a, b client.Mask) int { return min(len(b.Key), 1) - min(len(a.Key), 1) })
+	slices.SortStableFunc(list, func(a, b jobedit.Mask) int { return min(len(b.Key), 1) - min(len(a.Key), 1) })
 	return list
 }
 
@@ -112,17 +117,17 @@ func (m *mapping) chooseTable(v *columnsView) {
 }
 
 // columnMap returns the columns of a table for the current text, and the index of its rule.
-func (m *mapping) columnMap(label string, anew bool) (_ *client.ColumnMap, rule int, err error) {
+func (m *mapping) columnMap(label string, anew bool) (_ *outline.ColumnMap, rule int, err error) {
 	t, err := m.table(label)
 	if err != nil {
 		return nil, 0, err
 	}
-	known, rule := stateOf[recent[*client.ColumnMap]](m.Server), -1
+	known, rule := stateOf[recent[*outline.ColumnMap]](m.Server), -1
 	if t != nil {
 		known, rule = &m.source.columns, t.Rule
 	}
 	key := fmt.Sprintf("%x %q %q", sha256.Sum256([]byte(m.text.String())), m.draft.Params(m.text), label)
-	columns, err := known.get(key, anew, func() (*client.ColumnMap, error) { return m.client.Columns(m.ctx, m.outline, t) })
+	columns, err := known.get(key, anew, func() (*outline.ColumnMap, error) { return outline.Columns(m.ctx, m.client, m.outline, t) })
 	return columns, rule, err
 }
 
@@ -133,7 +138,7 @@ func (m *mapping) mapColumns(v *columnsView) error {
 		return err
 	}
 	if change := (mistake{Act: act, Subject: m.r.FormValue("subject"), Value: m.r.FormValue("value")}); act != "" && act != "reload" {
-		err := m.change(func(e *client.RuleEditor) error { return m.editColumns(e, v.Table, columns, change) })
+		err := m.change(func(e *jobedit.RuleEditor) error { return m.editColumns(e, v.Table, columns, change) })
 		if v.IsApplied = err == nil; err != nil {
 			v.Mistake, v.Mistake.Problem = change, m.fieldProblem(err)
 		} else if columns, rule, err = m.columnMap(v.Table, false); err != nil {
@@ -143,7 +148,7 @@ func (m *mapping) mapColumns(v *columnsView) error {
 	if rule >= 0 {
 		v.MergedAs = m.outline.Rules()[rule].As
 	}
-	transform := m.text.Transform(rule, columns)
+	transform := jobedit.Transform(m.text, rule, columns)
 	v.Map, v.Filter = columns, transform.Filter()
 	m.listColumns(v, transform)
 	m.offerKeyAndTypes(v, rule)
@@ -151,9 +156,9 @@ func (m *mapping) mapColumns(v *columnsView) error {
 }
 
 // fieldProblem returns an error without its place in the text, which the change has not reached.
-func (m *mapping) fieldProblem(err error) *client.Error {
+func (m *mapping) fieldProblem(err error) *apierror.Error {
 	p := *m.problemOf(err)
-	if i := slices.IndexFunc(p.Diagnostics, func(d client.Diagnostic) bool { return d.Severity == plugins.Fail }); i >= 0 {
+	if i := slices.IndexFunc(p.Diagnostics, func(d diag.Diagnostic) bool { return d.Severity == plugins.Fail }); i >= 0 {
 		p.Message = p.Diagnostics[i].Text
 	} else if place, rest, ok := strings.Cut(strings.TrimPrefix(p.Message, m.name), ": "); ok && strings.Trim(place, ":0123456789") == "" {
 		p.Message = rest
@@ -162,7 +167,7 @@ func (m *mapping) fieldProblem(err error) *client.Error {
 }
 
 // editColumns carries out a change. It refuses one that spoils a transform that has worked.
-func (m *mapping) editColumns(e *client.RuleEditor, label string, columns *client.ColumnMap, change mistake) (err error) {
+func (m *mapping) editColumns(e *jobedit.RuleEditor, label string, columns *outline.ColumnMap, change mistake) (err error) {
 	rule := -1
 	if !m.outline.IsSingle {
 		if rule, err = e.OwnRule(label); err != nil {
@@ -170,12 +175,12 @@ func (m *mapping) editColumns(e *client.RuleEditor, label string, columns *clien
 		}
 	}
 	before := e.Text.String()
-	transform, value := e.Text.Transform(rule, columns), strings.TrimSpace(change.Value)
+	transform, value := jobedit.Transform(e.Text, rule, columns), strings.TrimSpace(change.Value)
 	switch change.Act {
 	case "filter":
 		err = transform.SetFilter(value)
 	case "type":
-		err = e.Text.SetFieldType(rule, change.Subject, value)
+		err = jobedit.SetFieldType(e.Text, rule, change.Subject, value)
 	default:
 		oldName := cmp.Or(transform.Column(change.Subject).NewName, change.Subject)
 		err = cmp.Or(m.editColumn(transform, columns, change, value), m.updateKey(e.Text, rule, change, oldName))
@@ -193,22 +198,22 @@ func (m *mapping) editColumns(e *client.RuleEditor, label string, columns *clien
 	if err != nil || columns.TransformError != nil {
 		return err
 	}
-	return columns.Check(outline, rule)
+	return outline.CheckTransforms(rule, columns.Source)
 }
 
-func (m *mapping) editColumn(transform *client.TransformEditor, columns *client.ColumnMap, change mistake, value string) error {
+func (m *mapping) editColumn(transform *jobedit.TransformEditor, columns *outline.ColumnMap, change mistake, value string) error {
 	name := change.Subject
 	edit := transform.Column(name)
 	switch change.Act {
 	case "add":
 		name = strings.TrimSpace(name)
-		exists := func(c client.MappedColumn) bool { return strings.EqualFold(cmp.Or(c.Source, c.Result).Name, name) }
+		exists := func(c outline.MappedColumn) bool { return strings.EqualFold(cmp.Or(c.Source, c.Result).Name, name) }
 		if value == "" || name == "" {
 			return m.refusal(400, "columns.incomplete", "")
 		} else if slices.ContainsFunc(columns.Columns, exists) {
 			return m.refusal(400, "columns.exists", "", name)
 		}
-		edit = client.ColumnEdit{Expression: value}
+		edit = jobedit.ColumnEdit{Expression: value}
 	case "rename":
 		edit.NewName = value
 	case "compute":
@@ -216,19 +221,19 @@ func (m *mapping) editColumn(transform *client.TransformEditor, columns *client.
 	case "drop":
 		edit.Dropped = true
 	case "remove":
-		edit = client.ColumnEdit{}
+		edit = jobedit.ColumnEdit{}
 	}
 	return transform.SetColumn(name, edit)
 }
 
-func (m *mapping) listColumns(v *columnsView, transform *client.TransformEditor) {
+func (m *mapping) listColumns(v *columnsView, transform *jobedit.TransformEditor) {
 	var rows []columnRow
-	added := make(map[string]client.MappedColumn)
+	added := make(map[string]outline.MappedColumn)
 	for _, c := range v.Map.Columns {
 		if c.Source == nil {
 			added[c.Result.Name] = c
 		} else {
-			rows = append(rows, newColumnRow(c.Source.Name, client.Literal(c.Source.Name), c))
+			rows = append(rows, newColumnRow(c.Source.Name, jobtext.Literal(c.Source.Name), c))
 		}
 	}
 	for _, name := range transform.Strays() {
@@ -245,7 +250,7 @@ func (m *mapping) listColumns(v *columnsView, transform *client.TransformEditor)
 		for i, r := range row.Remarks {
 			row.Remarks[i].Hint = m.spellHint(m.text, r.Hint, r.Advice)
 		}
-		if !v.OnlyMarked || len(row.Remarks) > 0 || transform.Column(row.Written) != (client.ColumnEdit{}) {
+		if !v.OnlyMarked || len(row.Remarks) > 0 || transform.Column(row.Written) != (jobedit.ColumnEdit{}) {
 			found = append(found, row)
 		}
 	}
@@ -270,7 +275,7 @@ func (m *mapping) listColumns(v *columnsView, transform *client.TransformEditor)
 			row.Way = "drop"
 		case row.Expression == "":
 			row.Way = "keep"
-		case !row.IsNew && slices.ContainsFunc(row.Masks, func(mask client.Mask) bool { return mask.Expression == row.Expression }):
+		case !row.IsNew && slices.ContainsFunc(row.Masks, func(mask jobedit.Mask) bool { return mask.Expression == row.Expression }):
 			row.Way = row.Expression
 		default:
 			row.Way = "own"
@@ -278,7 +283,7 @@ func (m *mapping) listColumns(v *columnsView, transform *client.TransformEditor)
 	}
 }
 
-func newColumnRow(name, written string, c client.MappedColumn) columnRow {
+func newColumnRow(name, written string, c outline.MappedColumn) columnRow {
 	row := columnRow{Name: name, Written: written, IsNew: c.Source == nil, Type: typeOf(cmp.Or(c.Source, c.Result)), TargetType: typeOf(c.Target), Remarks: slices.Clone(c.Remarks)}
 	row.isText = c.Source != nil && c.Source.Kind == plugins.KindString
 	row.isInferred = c.Source != nil && c.Source.IsInferred

@@ -6,13 +6,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobedit"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/outline"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // A file declares no key, no types and no order of its dates. So the steps "tables" and "columns" let the user choose them.
 
-func readerPath(key string) client.JobPath { return client.ContentPath("reader", "parameter", key) }
+func readerPath(key string) jobtext.Path { return jobtext.ContentPath("reader", "parameter", key) }
 
 // readsFiles reports whether the source is files whose format weft finds out.
 func (m *mapping) readsFiles() bool { return m.text.Raw(readerPath("infer")) == "true" }
@@ -26,12 +30,12 @@ func (m *mapping) offerKeyAndTypes(v *columnsView, rule int) {
 		return
 	}
 	setting := m.draft.KeySetting(m.text)
-	key := m.text.Key(rule, setting)
+	key := jobedit.Key(m.text, rule, setting)
 	for i := range v.Rows {
 		row := &v.Rows[i]
 		row.MayBeKey = setting != "" && !row.Dropped
 		row.IsKey = indexOfName(key, cmp.Or(row.NewName, row.Written)) >= 0
-		row.FieldType = m.text.FieldType(rule, row.Written)
+		row.FieldType = jobedit.FieldType(m.text, rule, row.Written)
 		if row.isInferred || row.FieldType != "" {
 			row.FieldTypes = fieldTypes
 		}
@@ -46,9 +50,9 @@ func indexOfName(names []string, name string) int {
 }
 
 // updateKey carries out the act "key", and lets the key follow a renamed column. oldName is the column's name before the change.
-func (m *mapping) updateKey(text *client.JobText, rule int, change mistake, oldName string) error {
+func (m *mapping) updateKey(text *jobtext.Text, rule int, change mistake, oldName string) error {
 	setting := m.draft.KeySetting(text)
-	key := text.Key(rule, setting)
+	key := jobedit.Key(text, rule, setting)
 	switch at := indexOfName(key, oldName); {
 	case setting == "" || !m.readsFiles():
 		return nil
@@ -63,25 +67,25 @@ func (m *mapping) updateKey(text *client.JobText, rule int, change mistake, oldN
 	default:
 		return nil
 	}
-	return text.SetKey(rule, setting, key)
+	return jobedit.SetKey(text, rule, setting, key)
 }
 
 // previewWithGuesses shows a file with two meanings in the more likely one, as weft head does. That is the first setting in the
 // hint of the refusal. The job does not get it. Each round adds another key, so the loop ends.
-func (m *mapping) previewWithGuesses(t *client.SourceTable) (*client.Preview, error) {
-	p, refusal := m.client.Preview(m.ctx, m.outline, t)
+func (m *mapping) previewWithGuesses(t *tables.Assigned) (*outline.Preview, error) {
+	p, refusal := outline.ShortPreview(m.ctx, m.client, m.outline, t)
 	text := new(*m.text)
-	var guesses []client.Remark
+	var guesses []operation.Remark
 	for err := refusal; err != nil; {
 		doubt := m.problemOf(err)
 		if !m.readsFiles() || !guess(text, doubt.Advice.Remedies()) {
 			return nil, refusal
 		}
-		guesses = append(guesses, client.Remark{Grade: plugins.Warn.String(), Hint: doubt.Hint, Advice: doubt.Advice,
+		guesses = append(guesses, operation.Remark{Grade: plugins.Warn.String(), Hint: doubt.Hint, Advice: doubt.Advice,
 			Text: m.call.text("preview.guess", doubt.Message)})
-		var outline *client.Outline
-		if outline, err = m.load(text); err == nil {
-			p, err = m.client.Preview(m.ctx, outline, t)
+		var loaded *outline.Outline
+		if loaded, err = m.load(text); err == nil {
+			p, err = outline.ShortPreview(m.ctx, m.client, loaded, t)
 		}
 	}
 	p.Remarks = append(guesses, p.Remarks...)
@@ -89,7 +93,7 @@ func (m *mapping) previewWithGuesses(t *client.SourceTable) (*client.Preview, er
 }
 
 // guess follows the first remedy, if that is a setting that the reader does not have yet.
-func guess(text *client.JobText, remedies []plugins.Remedy) bool {
+func guess(text *jobtext.Text, remedies []plugins.Remedy) bool {
 	if len(remedies) == 0 {
 		return false
 	}
@@ -99,7 +103,7 @@ func guess(text *client.JobText, remedies []plugins.Remedy) bool {
 		return false
 	}
 	if json.Valid([]byte(likely.Value)) {
-		return text.Set(path, client.JobRaw(likely.Value)) == nil
+		return text.Set(path, jobtext.Raw(likely.Value)) == nil
 	}
-	return text.Set(path, client.Literal(likely.Value)) == nil
+	return text.Set(path, jobtext.Literal(likely.Value)) == nil
 }

@@ -6,7 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobedit"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 )
 
 func TestKeyAndListOfColumnsFollowTheChanges(t *testing.T) {
@@ -23,7 +24,7 @@ func TestKeyAndListOfColumnsFollowTheChanges(t *testing.T) {
 	change("key", "id", "true").want(200, `data-column="pin" class="dropped"`, `id="type-2"`)
 	change("rename", "id", "nr")
 	change("drop", "id", "").want(200, "nr is in the key")
-	if key := client.NewJobText(j.text).Key(0, "updateKey"); !slices.Equal(key, []string{"nr"}) {
+	if key := jobedit.Key(jobtext.New(j.text), 0, "updateKey"); !slices.Equal(key, []string{"nr"}) {
 		t.Errorf("the key is %q, want nr", key)
 	}
 	for _, name := range fieldTypes {

@@ -1,6 +1,11 @@
 package web
 
-import "github.com/weft-hadoop/weft/client"
+import (
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/outline"
+	"github.com/weft-hadoop/weft/internal/plan"
+)
 
 // previewView is a preview with the columns of both sides in one table.
 type previewView struct {
@@ -10,7 +15,7 @@ type previewView struct {
 	More            int // columns that are not shown
 	HasTarget       bool
 	Encoding        string
-	Warnings, Notes []client.Remark
+	Warnings, Notes []operation.Remark
 	// HasChanges says that a transform changes columns. HasFates says that a row is dirty or filtered.
 	HasChanges, HasFates bool
 }
@@ -79,7 +84,7 @@ func (c *call) previewRows() error {
 		}
 	}
 	for i, row := range p.Rows {
-		shown := previewRow{Number: i + 1, Filtered: row.Filtered, Dirty: c.spellCause(row.Dirty, func() *client.JobText { return m.text })}
+		shown := previewRow{Number: i + 1, Filtered: row.Filtered, Dirty: c.spellCause(row.Dirty, func() *jobtext.Text { return m.text })}
 		for _, column := range v.Columns {
 			shown.Cells = append(shown.Cells, cellOf(row, column))
 		}
@@ -88,7 +93,7 @@ func (c *call) previewRows() error {
 	return c.fragment("preview.content", v)
 }
 
-func previewColumns(p *client.Preview) (columns []previewColumn) {
+func previewColumns(p *outline.Preview) (columns []previewColumn) {
 	for i, c := range p.Before {
 		columns = append(columns, previewColumn{Name: c.Name, before: i, after: -1, isChanged: true})
 	}
@@ -109,7 +114,7 @@ func previewColumns(p *client.Preview) (columns []previewColumn) {
 	return columns
 }
 
-func cellOf(row client.PreviewRow, column previewColumn) (cell previewCell) {
+func cellOf(row plan.Row, column previewColumn) (cell previewCell) {
 	if cell.HasBefore = row.Before != nil && column.before >= 0; cell.HasBefore {
 		cell.Before = row.Before[column.before]
 	}

@@ -7,13 +7,19 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobedit"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/outline"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // tablesView is the data of the step "tables".
 type tablesView struct {
 	NewText          string
-	Problem, Refused *client.Error // of the change, and of the rules
+	Problem, Refused *apierror.Error // of the change, and of the rules
 	IsSingle         bool
 	CanGrow          bool
 	Growth           string // of the job
@@ -32,7 +38,7 @@ type tablesView struct {
 	Rules              []ruleRow
 	MoreRules          int
 
-	Sync client.SyncAbility
+	Sync draft.SyncAbility
 	// Kinds are those of the ways on this page, which the step explains.
 	Kinds        []string
 	CompareEvery string
@@ -45,8 +51,8 @@ type tablesView struct {
 }
 
 type tableRow struct {
-	client.SourceTable
-	Key          *client.TableKey // nil until it is known
+	tables.Assigned
+	Key          *outline.TableKey // nil until it is known
 	Way          way
 	Ways         []way
 	File         *fileChoice
@@ -55,7 +61,7 @@ type tableRow struct {
 }
 
 type ruleRow struct {
-	client.Rule
+	job.Rule
 	Index, Tables, More int
 	Shown               []string
 }
@@ -66,9 +72,9 @@ func (c *call) tablesStep() error {
 		return c.fragment("mapping.failed", c.problemOf(err))
 	}
 	v := &tablesView{Search: c.r.FormValue("search"), Show: c.r.FormValue("show"), Sort: cmp.Or(c.r.FormValue("sort"), "name")}
-	v.Problem = c.problemOf(m.change(func(e *client.RuleEditor) error { return m.editTables(e, v) }))
-	v.NewText, v.IsSingle, v.CanGrow, v.Growth = m.newText, m.outline.IsSingle, m.outline.CanGrow, m.text.Growth(-1)
-	v.Sync, v.CompareEvery = m.draft.SyncAbility(m.text), m.text.Text(client.SyncPath("compareEvery"))
+	v.Problem = c.problemOf(m.change(func(e *jobedit.RuleEditor) error { return m.editTables(e, v) }))
+	v.NewText, v.IsSingle, v.CanGrow, v.Growth = m.newText, m.outline.IsSingle, m.outline.CanGrow, jobedit.Growth(m.text, -1)
+	v.Sync, v.CompareEvery = m.draft.SyncAbility(m.text), m.text.Text(jobedit.SyncPath("compareEvery"))
 	v.CanGrow = v.CanGrow && !v.Sync.IsSync
 	v.ReadsFiles, v.DateOrder = m.readsFiles(), m.text.Text(readerPath("dateOrder"))
 	if v.IsSingle {
@@ -82,16 +88,16 @@ func (c *call) tablesStep() error {
 
 // singleName returns what a job with one table reads, if its reader says it in a usual setting.
 func (m *mapping) singleName() string {
-	text := func(steps ...any) string { return m.text.Text(client.ContentPath("reader", "parameter").To(steps...)) }
+	text := func(steps ...any) string { return m.text.Text(jobtext.ContentPath("reader", "parameter").To(steps...)) }
 	return cmp.Or(text("table"), text("table", 0), text("connection", 0, "table", 0), text("index"), text("path"), text("customSql"), text("query"))
 }
 
 // editTables carries out the field "act".
-func (m *mapping) editTables(e *client.RuleEditor, v *tablesView) error {
+func (m *mapping) editTables(e *jobedit.RuleEditor, v *tablesView) error {
 	act, subject, value := m.r.FormValue("act"), m.r.FormValue("subject"), strings.TrimSpace(m.r.FormValue("value"))
 	switch {
 	case act == "growAll":
-		return e.Text.SetGrowth(-1, value)
+		return jobedit.SetGrowth(e.Text, -1, value)
 	case act == "dateOrder" && value == "":
 		return e.Text.Remove(readerPath(act))
 	case act == "dateOrder":
@@ -129,31 +135,31 @@ func (m *mapping) editTables(e *client.RuleEditor, v *tablesView) error {
 		}
 		return e.RemoveRule(index)
 	case "schema":
-		return e.Text.SelectSchema(m.r.FormValue("value"))
+		return jobedit.SelectSchema(e.Text, m.r.FormValue("value"))
 	case "syncBy":
 		t, err := m.table(subject)
 		if err != nil || !t.IsSelected() {
 			return err
 		}
-		return e.Text.SetWay(m.runName(*t), m.r.FormValue("value"))
+		return jobedit.SetWay(e.Text, m.runName(*t), m.r.FormValue("value"))
 	case "sheet", "encoding":
 		rule, err := e.OwnRule(subject)
 		if err != nil {
 			return err
 		}
-		return e.Text.SetReaderSetting(rule, act, m.r.FormValue("value"))
+		return jobedit.SetReaderSetting(e.Text, rule, act, m.r.FormValue("value"))
 	case "grow":
 		rule, err := e.OwnRule(subject)
 		if err != nil {
 			return err
 		}
-		return e.Text.SetGrowth(rule, m.r.FormValue("value"))
+		return jobedit.SetGrowth(e.Text, rule, m.r.FormValue("value"))
 	}
 	return nil
 }
 
 // found returns the tables that the search finds.
-func (m *mapping) found(v *tablesView) (list []*client.SourceTable) {
+func (m *mapping) found(v *tablesView) (list []*tables.Assigned) {
 	words := searchWords(v.Search)
 	for i := range m.tables {
 		if t := &m.tables[i]; (v.Show == "" || t.IsSelected() == (v.Show == "selected")) && hasWords(t.Label, words) {
@@ -172,7 +178,7 @@ func (m *mapping) listTables(v *tablesView) {
 	}
 	found := m.found(v)
 	by, descends := strings.CutPrefix(v.Sort, "-")
-	slices.SortFunc(found, func(a, b *client.SourceTable) (order int) {
+	slices.SortFunc(found, func(a, b *tables.Assigned) (order int) {
 		switch by {
 		case "rows":
 			order = cmp.Compare(a.Rows, b.Rows)
@@ -188,9 +194,9 @@ func (m *mapping) listTables(v *tablesView) {
 	})
 	found, v.Page = cutPage(found, m.r.FormValue("page"))
 	for _, t := range found {
-		row := tableRow{SourceTable: *t}
+		row := tableRow{Assigned: *t}
 		if key, ok := m.source.keys.Load(t.Label); ok {
-			row.Key = key.(*client.TableKey)
+			row.Key = key.(*outline.TableKey)
 		}
 		if t.IsSelected() {
 			rule := m.outline.Rules()[t.Rule]
@@ -214,8 +220,8 @@ func (m *mapping) listRules(v *tablesView) {
 		shown := r.Match[:min(len(r.Match), maxEntries)]
 		v.Rules = append(v.Rules, ruleRow{Rule: r, Index: i, Shown: shown, More: len(r.Match) - len(shown)})
 	}
-	v.Schema, v.TakesFuture = m.text.SourceSchema(), m.outline.TakesFuture()
-	if !slices.ContainsFunc(rules, func(r client.Rule) bool { return strings.Join(r.Schemas, ",") != v.Schema }) {
+	v.Schema, v.TakesFuture = jobedit.SourceSchema(m.text), jobedit.TakesFuture(m.outline.Rules())
+	if !slices.ContainsFunc(rules, func(r job.Rule) bool { return strings.Join(r.Schemas, ",") != v.Schema }) {
 		v.Schemas = m.source.schemas
 	}
 	v.MoreRules = len(rules) - len(v.Rules)
@@ -232,7 +238,7 @@ func (c *call) tableKeys() error {
 	if err != nil || m.source == nil {
 		return err
 	}
-	var list []client.SourceTable
+	var list []tables.Assigned
 	labels := c.r.Form["table"]
 	for _, label := range labels[:min(len(labels), stepPageSize)] {
 		t, err := m.table(label)
@@ -241,7 +247,7 @@ func (c *call) tableKeys() error {
 		}
 		list = append(list, *t)
 	}
-	keys, err := c.client.Keys(c.ctx, m.outline, list)
+	keys, err := outline.Keys(c.ctx, c.client, m.outline, list)
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobedit"
+	"github.com/weft-hadoop/weft/client/internal/outline"
+	"github.com/weft-hadoop/weft/internal/plan/tables"
 )
 
 // way is how the runs of a job keep one table current.
@@ -18,13 +21,13 @@ type way struct {
 }
 
 // runName returns the name that a selected table has in a run.
-func (m *mapping) runName(t client.SourceTable) string {
+func (m *mapping) runName(t tables.Assigned) string {
 	return cmp.Or(m.outline.Rules()[t.Rule].As, t.Label)
 }
 
 // waysOf returns the way of a selected table, and all that the user can choose from.
-func (m *mapping) waysOf(ability client.SyncAbility, t client.SourceTable, key client.TableKey) (current way, all []way) {
-	value := m.text.Growth(t.Rule)
+func (m *mapping) waysOf(ability draft.SyncAbility, t tables.Assigned, key outline.TableKey) (current way, all []way) {
+	value := jobedit.Growth(m.text, t.Rule)
 	switch {
 	case !ability.IsSync:
 		all = []way{{"all", ""}}
@@ -35,17 +38,17 @@ func (m *mapping) waysOf(ability client.SyncAbility, t client.SourceTable, key c
 	case !ability.HasWays:
 		return way{Kind: "compare"}, nil
 	default:
-		all = []way{{"compare", client.WayCompare}}
+		all = []way{{"compare", jobedit.WayCompare}}
 		if !ability.CanCompare {
 			all[0].Kind = "replace"
 		}
-		value = m.text.Way([]string{m.runName(t), t.Name, t.Schema + "." + t.Name}, key.Growing)
+		value = jobedit.Way(m.text, []string{m.runName(t), t.Name, t.Schema + "." + t.Name}, key.Growing)
 	}
 	by := func(value string) way {
 		switch {
 		case !ability.IsSync:
 			return way{"grown", value}
-		case value == client.WayLog:
+		case value == jobedit.WayLog:
 			return way{"log", value}
 		case slices.Contains(key.Columns, value):
 			return way{"added", value}
@@ -53,7 +56,7 @@ func (m *mapping) waysOf(ability client.SyncAbility, t client.SourceTable, key c
 		return way{"changed", value}
 	}
 	if ability.IsSync && key.HasLog {
-		all = append(all, by(client.WayLog))
+		all = append(all, by(jobedit.WayLog))
 	}
 	for _, column := range key.Growing { // amounts and foreign keys do not grow
 		if m.outline.CanGrow && !(ability.IsSync && ability.TakesOnlyLog) && (slices.Contains(key.Times, column) || slices.Equal(key.Columns, []string{column})) {
@@ -70,7 +73,7 @@ func (m *mapping) waysOf(ability client.SyncAbility, t client.SourceTable, key c
 }
 
 // keylessWay returns the way of a table without a key.
-func keylessWay(ability client.SyncAbility) way {
+func keylessWay(ability draft.SyncAbility) way {
 	if ability.ComparesKeyless {
 		return way{Kind: "compare"}
 	}
@@ -84,7 +87,7 @@ type fileChoice struct {
 }
 
 // fileChoiceOf returns nil for a table without such a setting.
-func (m *mapping) fileChoiceOf(t client.SourceTable, key client.TableKey) *fileChoice {
+func (m *mapping) fileChoiceOf(t tables.Assigned, key outline.TableKey) *fileChoice {
 	choice := &fileChoice{Key: "sheet", Options: slices.Clone(key.Sheets)}
 	if slices.Contains([]string{".csv", ".tsv", ".txt"}, strings.ToLower(path.Ext(t.Data))) {
 		choice = &fileChoice{Key: "encoding", Options: []string{"UTF-8", "UTF-16", "GB18030", "Big5", "Shift_JIS", "Windows-1250", "Windows-1251", "Windows-1252"}}
@@ -92,7 +95,7 @@ func (m *mapping) fileChoiceOf(t client.SourceTable, key client.TableKey) *fileC
 	if len(choice.Options) == 0 {
 		return nil
 	}
-	if choice.Value = m.text.ReaderSetting(t.Rule, choice.Key); choice.Value != "" && !slices.Contains(choice.Options, choice.Value) {
+	if choice.Value = jobedit.ReaderSetting(m.text, t.Rule, choice.Key); choice.Value != "" && !slices.Contains(choice.Options, choice.Value) {
 		choice.Options = append(choice.Options, choice.Value)
 	}
 	return choice

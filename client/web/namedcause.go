@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/route"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -25,10 +27,10 @@ type namedCause struct {
 }
 
 // causeOfResult describes a run that has failed. from and to may be empty.
-func causeOfResult(r *client.Result, from, to client.Endpoint) namedCause {
+func causeOfResult(r *job.Result, from, to route.Endpoint) namedCause {
 	cause := causeOfTable(leadingCause(r), from, to)
 	for _, t := range r.Tables {
-		if t.State == client.Failed && cause.table != "" && t.Table != cause.table {
+		if t.State == job.StateFailed && cause.table != "" && t.Table != cause.table {
 			cause.otherTables++
 		}
 	}
@@ -36,8 +38,8 @@ func causeOfResult(r *client.Result, from, to client.Endpoint) namedCause {
 }
 
 // causeOfRound describes a round that has failed.
-func causeOfRound(r *job.RoundEnd, from, to client.Endpoint) namedCause {
-	return causeOfTable(client.TableResult{Table: r.Table, Reason: r.Reason, Hint: r.Hint, Advice: r.Advice, Facts: r.Facts}, from, to)
+func causeOfRound(r *job.RoundEnd, from, to route.Endpoint) namedCause {
+	return causeOfTable(job.TableResult{Table: r.Table, Reason: r.Reason, Hint: r.Hint, Advice: r.Advice, Facts: r.Facts}, from, to)
 }
 
 // causeOfPlanned describes a run of the scheduler, which may have been refused before it had a folder.
@@ -47,9 +49,9 @@ func causeOfPlanned(r *scheduler.Run) namedCause {
 }
 
 // causeOfProblem describes a refused request.
-func causeOfProblem(p *client.Error) namedCause { return namedCause{code: p.Code, facts: p.Facts} }
+func causeOfProblem(p *apierror.Error) namedCause { return namedCause{code: p.Code, facts: p.Facts} }
 
-func causeOfTable(t client.TableResult, from, to client.Endpoint) namedCause {
+func causeOfTable(t job.TableResult, from, to route.Endpoint) namedCause {
 	facts := t.Facts // Failure would read the words of an old run
 	isSource := from.Host != "" && strings.Contains(facts.Connection, from.Host)
 	isTarget := to.Host != "" && strings.Contains(facts.Connection, to.Host)
@@ -175,11 +177,11 @@ func (c *call) explainedText(cause namedCause, message string) string {
 }
 
 // explainRun explains the failure of a run, or of its last round. whole has all texts and facts. code is set if the run has no result.
-func (c *call) explainRun(v *runView, whole *client.Status, code string) {
+func (c *call) explainRun(v *runView, whole *backend.Status, code string) {
 	switch {
 	case code != "":
 		v.Failure.explanation = c.explanationOf(namedCause{code: code})
-	case v.Failure != nil && whole.Result.State == client.Failed:
+	case v.Failure != nil && whole.Result.State == job.StateFailed:
 		v.Failure.explanation = c.explanationOf(causeOfResult(whole.Result, v.from, v.to))
 	case v.FailedRound() != nil:
 		v.Round = c.explanationOf(causeOfRound(whole.Rounds.Last, v.from, v.to))
@@ -190,7 +192,7 @@ func (c *call) explainRun(v *runView, whole *client.Status, code string) {
 func (c *call) explainTables(v *runView, rows []runTable) map[string]explanation {
 	explained := map[string]explanation{}
 	for _, r := range rows {
-		if r.State == client.Failed {
+		if r.State == job.StateFailed {
 			cause := causeOfTable(r.TableResult, v.from, v.to)
 			cause.table = "" // its row names it
 			explained[r.Table] = c.explanationOf(cause)

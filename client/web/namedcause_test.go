@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -143,7 +143,7 @@ func TestChineseHintNamesItsControlOnALineOfItsOwn(t *testing.T) {
 	c := u.newCall(nil, u.newRequest(http.MethodGet, "/", nil))
 	c.lang = page.Chinese
 	hint := remedy.Hint("add %s if the rows may stay", remedy.Append)
-	lines := strings.Split(c.spellHint(client.NewJobText(`{"weft": 1, "job": {"content": [{}]}}`), hint.String(), hint), "\n")
+	lines := strings.Split(c.spellHint(jobtext.New(`{"weft": 1, "job": {"content": [{}]}}`), hint.String(), hint), "\n")
 	if !strings.Contains(lines[0], c.text("editor.mode.append")) || lines[len(lines)-1] != hint.String() {
 		t.Errorf("the hint has the lines %q", lines)
 	}

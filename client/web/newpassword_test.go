@@ -8,8 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // rotatedLogin is a user of MariaDB with one table, and the connection shop to it.
@@ -64,13 +68,13 @@ func TestResumeTakesTheNewPasswordOfItsConnection(t *testing.T) {
 	l.exec("DROP TABLE NAME.items")
 	for _, step := range []struct {
 		given string
-		want  client.State
-	}{{"HUSH-1", client.Failed}, {"", client.Succeeded}} {
-		run, err := l.client.Find(t.Context(), "second", client.FindOptions{})
+		want  job.State
+	}{{"HUSH-1", job.StateFailed}, {"", job.StateSucceeded}} {
+		run, err := runhandle.Find(t.Context(), l.client, "second", runhandle.FindOptions{})
 		failOn(t, err)
-		run, err = run.Resume(t.Context(), client.ResumeOptions{SourcePassword: step.given})
+		run, err = start.Resume(t.Context(), run, start.ResumeOptions{SourcePassword: step.given})
 		failOn(t, err)
-		result, err := run.Wait(t.Context(), client.WaitOptions{})
+		result, err := run.Wait(t.Context(), runhandle.WaitOptions{})
 		if err != nil || result.State != step.want {
 			t.Fatalf("the run has %+v: %v", result, err)
 		}
@@ -81,12 +85,12 @@ func TestResumeTakesTheNewPasswordOfItsConnection(t *testing.T) {
 func TestFollowerTakesTheNewPasswordOfItsConnection(t *testing.T) {
 	l, copied := newRotatedLogin(t, newTestUI(t)), filepath.Join(t.TempDir(), "copy.db")
 	l.save("", "HUSH-1")
-	j, err := l.client.Load(l.writeJob("a.json", `{"weft": 1, "job": {"setting": {"every": "1s"}, "content": [{
+	j, err := jobload.Load(l.client, l.writeJob("a.json", `{"weft": 1, "job": {"setting": {"every": "1s"}, "content": [{
 		"reader": {"connection": "shop", "parameter": {"table": "items", "increColumn": "id"}},
 		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:`+copied+`", "table": "items", "create": "missing"}}}]}}`),
-		client.LoadOptions{})
+		jobload.Options{})
 	failOn(t, err)
-	run, err := l.client.Start(t.Context(), j, client.StartOptions{})
+	run, err := start.Job(t.Context(), l.client, j, start.Options{})
 	failOn(t, err)
 	defer run.Kill(t.Context(), "")
 	lastRound := func() string {
@@ -119,19 +123,19 @@ func TestStoredPasswordsWorkInACopyOfTheHomeFolder(t *testing.T) {
 	old, moved := t.TempDir(), t.TempDir()
 	l := newRotatedLogin(t, newTestUI(t, inHome(old)))
 	l.save("", "HUSH-1")
-	reference := l.client.Connections()[0].Password
+	reference := connections.List(l.client)[0].Password
 	failOn(t, os.CopyFS(moved, os.DirFS(old)))
 	l.save("shop", "HUSH-of-the-old-home")
 
 	l.testUI = newTestUI(t, inHome(moved))
 	file := l.writeJob("a.json", `{"weft": 1, "job": {"content": [{`+readsItems+`, "writer": {"name": "null", "parameter": {}}}]}}`)
-	if result := l.runFile(file, "beside"); result.State != client.Succeeded {
+	if result := l.runFile(file, "beside"); result.State != job.StateSucceeded {
 		t.Errorf("beside the old home: %s", result.Cause)
 	}
 	failOn(t, os.RemoveAll(filepath.Join(old, ".weft")))
 	l.exec("ALTER USER NAME@'127.0.0.1' IDENTIFIED BY 'HUSH-2'")
 	l.exec("KILL USER NAME")
-	if result := l.runFile(file, "refused"); result.State != client.Failed {
+	if result := l.runFile(file, "refused"); result.State != job.StateFailed {
 		t.Error("the old password still works")
 	}
 	l.save("shop", "HUSH-2")

@@ -8,8 +8,10 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/identity"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/position"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
@@ -17,8 +19,8 @@ import (
 
 // withIdentity reads the identity of a job anew, because it may change while the file does not.
 func (s *Server) withIdentity(f listedFile) listedFile {
-	if f.JobSummary != nil {
-		origin := identity.OriginOf(s.client.StateDir(), filepath.Join(s.jobs.Name(), f.File))
+	if f.Summary != nil {
+		origin := identity.OriginOf(s.client.StateDir, filepath.Join(s.jobs.Name(), f.File))
 		f.identity = identity.Identity{Origin: origin, Name: f.Name, Route: f.Route}
 	}
 	return f
@@ -27,7 +29,7 @@ func (s *Server) withIdentity(f listedFile) listedFile {
 // runIdentities remembers the jobs of the listed runs, so that each run folder is read once.
 type runIdentities struct {
 	mu        sync.Mutex
-	byBackend map[client.Backend]map[startedRun]*identity.Identity
+	byBackend map[operation.Backend]map[startedRun]*identity.Identity
 }
 
 // startedRun tells a run from a removed one with its id.
@@ -37,7 +39,7 @@ type startedRun struct {
 }
 
 // readIdentifiedRuns is readRuns for one back end, with the job of each run whose folder can be read.
-func (s *Server) readIdentifiedRuns(ctx context.Context, on client.Backend) ([]listedRun, error) {
+func (s *Server) readIdentifiedRuns(ctx context.Context, on operation.Backend) ([]listedRun, error) {
 	runs, err := s.readRuns(ctx, on)
 	if err != nil {
 		return nil, err
@@ -56,7 +58,7 @@ func (s *Server) readIdentifiedRuns(ctx context.Context, on client.Backend) ([]l
 	}
 	if len(ids) > 0 {
 		// Without its folder a run goes by its name, and the next read tries again.
-		_ = s.client.VisitSpecs(ctx, on, ids, func(i int, spec *client.Spec) { runs[places[i]].identity = identityOf(spec) })
+		_ = runhandle.VisitSpecs(ctx, s.client, on, ids, func(i int, spec *job.Spec) { runs[places[i]].identity = identityOf(spec) })
 	}
 	known = make(map[startedRun]*identity.Identity, len(runs))
 	shared := map[identity.Identity]*identity.Identity{} // the runs of a job get one pointer, by which lists group them
@@ -72,13 +74,13 @@ func (s *Server) readIdentifiedRuns(ctx context.Context, on client.Backend) ([]l
 	state.mu.Lock()
 	defer state.mu.Unlock()
 	if state.byBackend == nil {
-		state.byBackend = map[client.Backend]map[startedRun]*identity.Identity{}
+		state.byBackend = map[operation.Backend]map[startedRun]*identity.Identity{}
 	}
 	state.byBackend[on] = known
 	return runs, nil
 }
 
-func identityOf(spec *client.Spec) *identity.Identity { return new(identity.Of((*job.Spec)(spec))) }
+func identityOf(spec *job.Spec) *identity.Identity { return new(identity.Of(spec)) }
 
 // ownRuns returns the runs of the job, in their order.
 func (f listedFile) ownRuns(runs []listedRun) []listedRun {
@@ -120,19 +122,19 @@ func runsByFile(files []listedFile, runs []listedRun) map[string][]listedRun {
 }
 
 // ownPositions returns a function that gives the positions of a job. all is the result of allPositions.
-func ownPositions(all map[string][]client.Position, runs []listedRun) func(listedFile) []client.Position {
+func ownPositions(all map[string][]position.Position, runs []listedRun) func(listedFile) []position.Position {
 	jobs := map[string]*identity.Identity{}
 	for _, r := range runs {
 		jobs[r.RunID] = r.identity
 	}
-	return func(f listedFile) []client.Position {
-		return slices.DeleteFunc(slices.Clone(all[job.ID(f.Name)]), func(p client.Position) bool {
+	return func(f listedFile) []position.Position {
+		return slices.DeleteFunc(slices.Clone(all[job.ID(f.Name)]), func(p position.Position) bool {
 			moved := jobs[job.WithoutTableRuns(p.Run)]
 			if moved == nil { // the run was cleaned, or a person has set the position
-				return !f.MayContinue(p)
+				return !position.MayContinue(f.Summary, p)
 			}
 			isOfFile := (moved.Key() != "" || moved.RelativeFile != "") && f.identity.Has(*moved)
-			return !isOfFile && (moved.Route != f.Route || !f.MayContinue(p))
+			return !isOfFile && (moved.Route != f.Route || !position.MayContinue(f.Summary, p))
 		})
 	}
 }

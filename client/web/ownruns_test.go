@@ -7,7 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/position"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 )
 
@@ -52,13 +53,13 @@ func TestJobsOfOneNameShowTheirOwnPositions(t *testing.T) {
 	s.job("whole.json", name, `"table": "orders"`, all)
 	s.job("elsewhere.json", name, high, `"table": "all"`)
 	u.await("/job?file=high.json", "/runs/of-high", "?q=of-high")
-	positions, err := u.client.Positions(t.Context(), client.Local)
+	positions, err := position.List(t.Context(), u.client, operation.Local)
 	failOn(t, err)
 	runs, _ := u.allRuns()
 	for file, want := range map[string]string{"low.json": "1", "high.json": "3", "copy.json": "3", "whole.json": "", "elsewhere.json": ""} {
 		for _, runs := range [][]listedRun{runs, nil} { // before and after weft clean
 			got := ""
-			for _, p := range ownPositions(map[string][]client.Position{positions[0].Job: positions}, runs)(u.listFile(file, listedFile{})) {
+			for _, p := range ownPositions(map[string][]position.Position{positions[0].Job: positions}, runs)(u.listFile(file, listedFile{})) {
 				got += p.Location
 			}
 			if got != want {

@@ -8,8 +8,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/ui/page"
 )
 
-func preferenceRoutes() []route {
-	return []route{{"POST /preferences", viewers, shows, (*call).setPreferences}}
+func preferenceRoutes() []urlRoute {
+	return []urlRoute{{"POST /preferences", viewers, shows, (*call).setPreferences}}
 }
 
 // setPreferences keeps the language or the theme in the browser.

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/ui/page"
@@ -13,7 +13,7 @@ import (
 // statusError is an error with its own HTTP status.
 type statusError struct {
 	status  int
-	problem *client.Error
+	problem *apierror.Error
 }
 
 // Error implements error.
@@ -24,7 +24,7 @@ func (e *statusError) Unwrap() error { return e.problem }
 
 // refusal returns the error for a bad request. message and hint are keys of texts, and both get args. hint may be empty.
 func (c *call) refusal(status int, message, hint string, args ...any) error {
-	problem := &client.Error{Code: errcode.Usage, ExitCode: errcode.ExitUsage, Message: c.text(message, args...)}
+	problem := &apierror.Error{Code: errcode.Usage, ExitCode: errcode.ExitUsage, Message: c.text(message, args...)}
 	if hint != "" {
 		problem.Hint = c.text(hint, args...)
 	}
@@ -43,20 +43,20 @@ func (c *call) inWords(err error) string {
 }
 
 // problemOf returns any error without secrets, for the template "problem". It returns nil for nil.
-func (s *Server) problemOf(err error) *client.Error {
+func (s *Server) problemOf(err error) *apierror.Error {
 	if err == nil {
 		return nil
 	}
-	if problem, ok := errors.AsType[*client.Error](err); ok {
+	if problem, ok := errors.AsType[*apierror.Error](err); ok {
 		return problem
 	}
 	r := errcode.ReportOf(err)
-	return &client.Error{Code: r.Code, ExitCode: r.Exit, Message: s.mask.Text(r.Message), Hint: s.mask.Text(r.Hint),
+	return &apierror.Error{Code: r.Code, ExitCode: r.Exit, Message: s.mask.Text(r.Message), Hint: s.mask.Text(r.Hint),
 		Facts: job.FactsOf(err).Brief().Masked(s.mask.Text)}
 }
 
 // statusOf returns the HTTP status of an error.
-func statusOf(err error, problem *client.Error) int {
+func statusOf(err error, problem *apierror.Error) int {
 	if own, ok := errors.AsType[*statusError](err); ok {
 		return own.status
 	}

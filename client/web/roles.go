@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/team/accounts"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 )
@@ -67,7 +67,7 @@ func (c *call) needEditorUnlessEqual(input, allowed any) error {
 }
 
 // problemOf gives a user who sees no values only what the code and the facts of an error say, because servers quote rows.
-func (c *call) problemOf(err error) *client.Error {
+func (c *call) problemOf(err error) *apierror.Error {
 	problem := c.Server.problemOf(err)
 	if _, isOwn := errors.AsType[*statusError](err); isOwn {
 		problem.IsTranslated = true
@@ -77,7 +77,7 @@ func (c *call) problemOf(err error) *client.Error {
 		return problem
 	}
 	cause := causeOfProblem(problem)
-	return &client.Error{Code: problem.Code, ExitCode: problem.ExitCode, Retry: problem.Retry, IsTranslated: true,
+	return &apierror.Error{Code: problem.Code, ExitCode: problem.ExitCode, Retry: problem.Retry, IsTranslated: true,
 		Message: c.text("named.sentence", c.causeText(cause)), Hint: c.stepText(cause), Notes: []string{c.text("team.hidden")}}
 }
 

@@ -20,7 +20,7 @@ const (
 )
 
 // route is one line of the table of routes. A GET changes nothing and connects to no source or target.
-type route struct {
+type urlRoute struct {
 	pattern string        // of http.ServeMux, with a method
 	role    accounts.Role // the lowest one that may call it
 	effect  effect
@@ -28,7 +28,7 @@ type route struct {
 }
 
 // allRoutes is the table of routes. Each area has one line here, and its routes in its own file.
-func allRoutes() []route {
+func allRoutes() []urlRoute {
 	return slices.Concat(
 		staticRoutes(),
 		preferenceRoutes(),
@@ -45,7 +45,7 @@ func allRoutes() []route {
 }
 
 // addRoutes refuses a route without a role.
-func (s *Server) addRoutes(routes []route) error {
+func (s *Server) addRoutes(routes []urlRoute) error {
 	s.routes = routes
 	for _, r := range routes {
 		if err := r.role.Check(); err != nil {
@@ -70,7 +70,7 @@ func (s *Server) addRoutes(routes []route) error {
 }
 
 // follow calls the handler of a route, if the user may.
-func (c *call) follow(r route) error {
+func (c *call) follow(r urlRoute) error {
 	if r.effect != shows && c.options.ReadOnly {
 		return c.refusal(http.StatusForbidden, "refused.readOnly", "refused.readOnlyHint")
 	}

@@ -5,7 +5,9 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
+	"github.com/weft-hadoop/weft/client/internal/verification"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -25,15 +27,15 @@ func (c *call) resumeRun() error {
 	if err != nil {
 		return err
 	}
-	o, ok := resumeOptionsOf(client.NextStep(c.r.PostFormValue("step")), c.r.PostFormValue("amount"), c.r.PostFormValue("unit"))
+	o, ok := resumeOptionsOf(runhandle.NextStep(c.r.PostFormValue("step")), c.r.PostFormValue("amount"), c.r.PostFormValue("unit"))
 	if !ok {
 		return c.refusal(http.StatusBadRequest, "run.badStep", "")
 	}
-	if err := c.needEditorUnlessEqual(o, client.ResumeOptions{}); err != nil {
+	if err := c.needEditorUnlessEqual(o, start.ResumeOptions{}); err != nil {
 		return err
 	}
-	var next *client.Run
-	if o == (client.ResumeOptions{}) && c.isFollower(run.Run) {
+	var next *runhandle.Run
+	if o == (start.ResumeOptions{}) && c.isFollower(run.Run) {
 		next, err = c.continueWithRepair(run.Run)
 	} else {
 		next, err = c.resume(run.WithTable(c.r.PostFormValue("table")), o)
@@ -45,17 +47,17 @@ func (c *call) resumeRun() error {
 }
 
 // isFollower is false for an unreadable run. Its resume says why.
-func (c *call) isFollower(run *client.Run) bool {
+func (c *call) isFollower(run *runhandle.Run) bool {
 	spec, err := run.Spec(c.ctx)
 	return err == nil && spec.Setting.Every > 0
 }
 
 // resumeOptionsOf returns the options of a step; false if it is unknown, or lacks its amount.
-func resumeOptionsOf(step client.NextStep, amount, unit string) (o client.ResumeOptions, ok bool) {
+func resumeOptionsOf(step runhandle.NextStep, amount, unit string) (o start.ResumeOptions, ok bool) {
 	var err error
 	switch step {
-	case client.StepResume:
-	case client.StepErrorLimit:
+	case runhandle.StepResume:
+	case runhandle.StepErrorLimit:
 		if unit == "percent" {
 			o.ErrorPercentage = new(float64)
 			*o.ErrorPercentage, err = strconv.ParseFloat(amount, 64)
@@ -63,13 +65,13 @@ func resumeOptionsOf(step client.NextStep, amount, unit string) (o client.Resume
 			o.ErrorLimit = new(int64)
 			*o.ErrorLimit, err = strconv.ParseInt(amount, 10, 64)
 		}
-	case client.StepMemory:
+	case runhandle.StepMemory:
 		o.MemoryMiB, err = strconv.Atoi(amount)
-	case client.StepConsistency:
+	case runhandle.StepConsistency:
 		o.Consistency = plugins.ConsistencySplit
-	case client.StepAcceptDeleted:
+	case runhandle.StepAcceptDeleted:
 		o.AcceptDeleted = true
-	case client.StepFromScratch:
+	case runhandle.StepFromScratch:
 		o.FromScratch = true
 	default:
 		return o, false
@@ -82,15 +84,15 @@ func (c *call) verifyRun() error {
 	if err != nil {
 		return err
 	}
-	v, err := run.Verify(c.ctx)
+	v, err := verification.Verify(c.ctx, run.Run)
 	if err != nil {
 		return err
 	}
 	parts := v.Tables
 	if len(parts) == 0 {
-		parts = []client.TableVerification{{Verification: *v}}
+		parts = []verification.Table{{Result: *v}}
 	}
-	var findings []client.TableVerification
+	var findings []verification.Table
 	for _, t := range parts {
 		if t.Cause != "" || t.Report != nil && len(t.Mismatches) > 0 {
 			findings = append(findings, t)
@@ -99,8 +101,8 @@ func (c *call) verifyRun() error {
 	const mostFindings = 50
 	return c.pageOrFragment(run.ID, "run.verified", struct {
 		shownRun
-		*client.Verification
-		Findings []client.TableVerification
+		*verification.Result
+		Findings []verification.Table
 		More     int
 	}{run, v, findings[:min(len(findings), mostFindings)], max(len(findings)-mostFindings, 0)})
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/cutoverjob"
 	"github.com/weft-hadoop/weft/internal/migrate/cutover"
 )
 
@@ -20,7 +20,7 @@ func (v *runView) OffersCutover() bool {
 // cutoverView is the result of a cut-over, or of its dry run.
 type cutoverView struct {
 	shownRun
-	*client.Cutover
+	*cutover.Report
 }
 
 // Grade returns the class of the notice.
@@ -52,28 +52,28 @@ func (v cutoverView) MayStart() bool { return v.State != cutover.Done }
 
 // NeedsAcceptance reports whether the target lacks objects or counters, has another time zone, or keeps stale parts.
 func (v cutoverView) NeedsAcceptance() bool {
-	return slices.ContainsFunc(v.Problems, func(f client.CutoverFinding) bool {
+	return slices.ContainsFunc(v.Problems, func(f cutover.Finding) bool {
 		return slices.Contains([]string{"missing", "counters", "zone", "stale"}, f.Kind)
 	})
 }
 
-func (c *call) checkCutover() error { return c.showCutover(c.ctx, client.CutoverOptions{DryRun: true}) }
+func (c *call) checkCutover() error { return c.showCutover(c.ctx, cutoverjob.Options{DryRun: true}) }
 
 // cutOver goes on if the browser leaves, because the application is down meanwhile.
 func (c *call) cutOver() error {
-	o := client.CutoverOptions{CompareAll: c.r.PostFormValue("compareAll") == "1"}
+	o := cutoverjob.Options{CompareAll: c.r.PostFormValue("compareAll") == "1"}
 	if c.r.PostFormValue("acceptMissing") == "1" {
 		o.AcceptMissing = []string{cutover.AllKinds}
 	}
 	return c.showCutover(context.WithoutCancel(c.ctx), o)
 }
 
-func (c *call) showCutover(ctx context.Context, o client.CutoverOptions) error {
+func (c *call) showCutover(ctx context.Context, o cutoverjob.Options) error {
 	run, err := c.shownRun()
 	if err != nil {
 		return err
 	}
-	report, err := run.Cutover(ctx, o)
+	report, err := cutoverjob.OfRun(ctx, run.Run, o)
 	if err != nil {
 		return err
 	}

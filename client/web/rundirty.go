@@ -11,7 +11,10 @@ import (
 	"net/http"
 	"path/filepath"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/dirtyrows"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -20,7 +23,7 @@ import (
 type dirtyTable struct {
 	Name   string
 	Rows   int64
-	Groups []client.DirtyGroup
+	Groups []dirtyrows.Group
 	// IsSynced says that the rows cannot be replayed, because the next sync would undo that.
 	IsSynced bool
 }
@@ -49,7 +52,7 @@ func (c *call) dirtyPage() error {
 	if err != nil {
 		return err
 	}
-	groups, err := run.WithTable(c.r.URL.Query().Get("table")).DirtyGroups(c.ctx)
+	groups, err := dirtyrows.Groups(c.ctx, run.WithTable(c.r.URL.Query().Get("table")))
 	if err != nil {
 		return err
 	}
@@ -69,16 +72,16 @@ func (c *call) dirtyPage() error {
 	}
 	data.Tables, data.Pager = pageOf(c, tables, 20)
 	for _, t := range data.Tables {
-		canReplay, err := run.WithTable(t.Name).CanReplayDirty(c.ctx)
+		canReplay, err := dirtyrows.CanReplay(c.ctx, run.WithTable(t.Name))
 		t.IsSynced = err == nil && !canReplay // after an error the button tells the cause
 	}
 	return c.page(view{Title: c.text("course.dirty"), Section: "runs", Template: "dirty", Data: data})
 }
 
 // selectedDirty returns the run for the table of a request, and the options for its group.
-func (c *call) selectedDirty() (*client.Run, client.DirtyOptions, error) {
+func (c *call) selectedDirty() (*runhandle.Run, dirtyrows.Options, error) {
 	query := c.r.URL.Query()
-	o := client.DirtyOptions{Code: plugins.RowCode(query.Get("code"))}
+	o := dirtyrows.Options{Code: plugins.RowCode(query.Get("code"))}
 	if query.Has("column") {
 		o.Column = new(query.Get("column"))
 	}
@@ -91,7 +94,7 @@ func (c *call) selectedDirty() (*client.Run, client.DirtyOptions, error) {
 
 // shownDirtyRow is a dirty row with its values in the order of the source.
 type shownDirtyRow struct {
-	*client.DirtyRow
+	*dirty.Row
 	Values []shownValue
 }
 
@@ -100,7 +103,7 @@ type shownValue struct {
 	Text   *string // nil for NULL
 }
 
-func valuesOf(row *client.DirtyRow) (values []shownValue) {
+func valuesOf(row *dirty.Row) (values []shownValue) {
 	members := json.NewDecoder(bytes.NewReader(row.Value))
 	for _, err := members.Token(); err == nil && members.More(); {
 		name, _ := members.Token() // Decode fails too if this does
@@ -119,13 +122,13 @@ func (c *call) dirtyRows() error {
 		return err
 	}
 	o.Limit = 20
-	found, err := run.Dirty(c.ctx, o)
+	found, err := dirtyrows.List(c.ctx, run, o)
 	if err != nil {
 		return err
 	}
 	rows := make([]shownDirtyRow, len(found.Rows))
 	for i := range rows {
-		found.Rows[i].Cause = c.spellCause(found.Rows[i].Cause, func() *client.JobText { return c.jobTextOf(run) })
+		found.Rows[i].Cause = c.spellCause(found.Rows[i].Cause, func() *jobtext.Text { return c.jobTextOf(run) })
 		rows[i] = shownDirtyRow{&found.Rows[i], valuesOf(&found.Rows[i])}
 	}
 	return c.pageOrFragment(c.text("course.dirty"), "dirty.rows", rows)
@@ -154,12 +157,12 @@ func (c *call) exportDirty() error {
 		return err
 	}
 	query := c.r.URL.Query()
-	format, name := cmp.Or(query.Get("format"), string(client.DirtySpreadsheet)), run.ID
+	format, name := cmp.Or(query.Get("format"), string(dirtyrows.Spreadsheet)), run.ID
 	if table := query.Get("table"); table != "" {
 		name += "-" + job.ID(table)
 	}
 	file := &download{w: c.w, name: name + "-dirty." + format}
-	if err = run.WriteDirty(c.ctx, file, client.DirtyFormat(format), o); err == nil {
+	if err = dirtyrows.Write(c.ctx, run, file, dirtyrows.Format(format), o); err == nil {
 		_, err = file.Write(nil) // a file without rows has headers too
 	}
 	if err != nil && file.hasBegun {
@@ -168,11 +171,11 @@ func (c *call) exportDirty() error {
 	return err
 }
 
-func replayFolder(run *client.Run) string { return run.ID + "-dirty" }
+func replayFolder(run *runhandle.Run) string { return run.ID + "-dirty" }
 
 // replayDirty writes dirty rows and the job that loads them into a new folder of the job folder. So it neither
 // replaces a file that the user has repaired, nor follows a link.
-func (c *call) replayDirty(run *client.Run, o client.DirtyOptions) (*client.DirtyReplay, error) {
+func (c *call) replayDirty(run *runhandle.Run, o dirtyrows.Options) (*dirtyrows.Replayed, error) {
 	folder := replayFolder(run)
 	err := c.jobs.Mkdir(folder, 0o700)
 	for n := 2; errors.Is(err, fs.ErrExist); n++ {
@@ -182,7 +185,7 @@ func (c *call) replayDirty(run *client.Run, o client.DirtyOptions) (*client.Dirt
 	if err != nil {
 		return nil, err
 	}
-	replay, err := run.ReplayDirty(c.ctx, filepath.Join(c.jobs.Name(), folder, "rows.csv"), o)
+	replay, err := dirtyrows.Replay(c.ctx, run, filepath.Join(c.jobs.Name(), folder, "rows.csv"), o)
 	if err != nil {
 		_ = c.jobs.RemoveAll(folder) // it has at most a part of the rows
 	}
@@ -203,7 +206,7 @@ func (c *call) writeReplay() error {
 		return err
 	}
 	return c.pageOrFragment(c.text("course.dirty"), "dirty.replay", struct {
-		*client.DirtyReplay
+		*dirtyrows.Replayed
 		JobFile string
 	}{replay, file})
 }

@@ -5,7 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -15,13 +16,13 @@ import (
 
 // The actions beside those of weft resume. All but stepShowDirty need the job's file.
 const (
-	stepShowDirty  client.NextStep = "dirty"
-	stepEdit       client.NextStep = "edit"
-	stepAgain      client.NextStep = "again"
-	stepNewLogin   client.NextStep = "login" // continues the run with the password that the job has now
-	stepRebuild    client.NextStep = "rebuild"
-	stepTakeOver                   = client.NextStep(client.PermitTakeOver)
-	stepMassDelete                 = client.NextStep(client.PermitMassDelete)
+	stepShowDirty  runhandle.NextStep = "dirty"
+	stepEdit       runhandle.NextStep = "edit"
+	stepAgain      runhandle.NextStep = "again"
+	stepNewLogin   runhandle.NextStep = "login" // continues the run with the password that the job has now
+	stepRebuild    runhandle.NextStep = "rebuild"
+	stepTakeOver                      = runhandle.NextStep(jobload.PermitTakeOver)
+	stepMassDelete                    = runhandle.NextStep(jobload.PermitMassDelete)
 )
 
 // runFailure says why a run has ended, and how it can go on.
@@ -41,8 +42,8 @@ type runFailure struct {
 	// Rebuild has the tables whose hints ask for that.
 	Rebuild []string
 	// Action is the first button. It is empty if no button helps. It never leaves rows of the source out.
-	Action     client.NextStep
-	OtherSteps []client.NextStep
+	Action     runhandle.NextStep
+	OtherSteps []runhandle.NextStep
 	// Limit is the error limit to propose.
 	Limit     int64
 	IsPercent bool
@@ -66,8 +67,8 @@ var causeKinds = map[plugins.Reason]string{
 	job.ReasonErrorLimit:      "dirty",
 }
 
-// causeKind returns runFailure.Kind. It asks the remedies, because runs of 0.4.0 have no reasons for their guards.
-func causeKind(t client.TableResult) string {
+// causeKind returns runFailure.Kind. It asks the remedies, because the reason alone does not tell which guard has refused.
+func causeKind(t job.TableResult) string {
 	hint := t.Remedies()
 	rebuildsTable := func(r remedy.Remedy) bool { return r.Is(remedy.Rebuild) && r.Value != "" }
 	switch {
@@ -84,20 +85,20 @@ func causeKind(t client.TableResult) string {
 }
 
 // leadingCause returns the first failed table with the most frequent kind of cause, or else the cause of the run.
-func leadingCause(r *client.Result) client.TableResult {
-	failed := slices.DeleteFunc(slices.Clone(r.Tables), func(t client.TableResult) bool { return t.State != client.Failed })
-	isOfTables := r.Reason == plugins.ReasonUnknown || slices.ContainsFunc(failed, func(t client.TableResult) bool { return t.Reason == r.Reason })
+func leadingCause(r *job.Result) job.TableResult {
+	failed := slices.DeleteFunc(slices.Clone(r.Tables), func(t job.TableResult) bool { return t.State != job.StateFailed })
+	isOfTables := r.Reason == plugins.ReasonUnknown || slices.ContainsFunc(failed, func(t job.TableResult) bool { return t.Reason == r.Reason })
 	if len(failed) == 0 || !isOfTables {
-		return client.TableResult{Cause: r.Cause, Reason: r.Reason, Hint: r.Hint, Advice: r.Advice, Facts: r.Facts}
+		return job.TableResult{Cause: r.Cause, Reason: r.Reason, Hint: r.Hint, Advice: r.Advice, Facts: r.Facts}
 	}
 	counts := map[string]int{}
 	for _, t := range failed {
 		counts[causeKind(t)]++
 	}
-	return slices.MaxFunc(failed, func(a, b client.TableResult) int { return counts[causeKind(a)] - counts[causeKind(b)] })
+	return slices.MaxFunc(failed, func(a, b job.TableResult) int { return counts[causeKind(a)] - counts[causeKind(b)] })
 }
 
-func (v *runView) failureOf(r *client.Result) *runFailure {
+func (v *runView) failureOf(r *job.Result) *runFailure {
 	lead := leadingCause(r)
 	f := &runFailure{Kind: causeKind(lead), Code: errcode.OfReason(lead.Reason), Cause: v.Cause(lead.Cause, lead.Reason),
 		Advice: cmp.Or(lead.Remedies(), r.Remedies()), Table: lead.Table, Constraint: constraintOf(lead.Failure(), lead.Cause), Limit: max(2*r.RowsDirty, 100)}
@@ -111,7 +112,7 @@ func (v *runView) failureOf(r *client.Result) *runFailure {
 			f.Kind = ""
 		}
 	}
-	suggested := client.NextStepsOf(f.Advice)
+	suggested := runhandle.NextStepsOf(f.Advice)
 	if f.Table != "" {
 		f.Summary, suggested = v.Cause(r.Cause, r.Reason), slices.DeleteFunc(suggested, isForOneTable) // the table's row has those
 	}
@@ -119,7 +120,7 @@ func (v *runView) failureOf(r *client.Result) *runFailure {
 	if f.Kind == "dirty" && v.IsSync { // a resumed run keeps its dirty rows, and a new one reads them again
 		main = slices.Insert(main, 0, stepAgain)
 	}
-	if i := slices.IndexFunc(main, func(step client.NextStep) bool { return v.canTake(step) && !leavesRowsOut(step) }); i >= 0 {
+	if i := slices.IndexFunc(main, func(step runhandle.NextStep) bool { return v.canTake(step) && !leavesRowsOut(step) }); i >= 0 {
 		f.Action = main[i]
 	}
 	for _, step := range slices.Concat(main, others) {
@@ -136,19 +137,19 @@ func constraintOf(facts job.Facts, cause string) string {
 }
 
 // leavesRowsOut reports whether rows of the source are missing in the target after a step.
-func leavesRowsOut(step client.NextStep) bool {
-	return step == client.StepErrorLimit || step == client.StepAcceptDeleted
+func leavesRowsOut(step runhandle.NextStep) bool {
+	return step == runhandle.StepErrorLimit || step == runhandle.StepAcceptDeleted
 }
 
 // isInHead reports whether the head of the page has a button for a step.
-func isInHead(step client.NextStep) bool { return step == stepAgain || step == stepShowDirty }
+func isInHead(step runhandle.NextStep) bool { return step == stepAgain || step == stepShowDirty }
 
-func tablesToRebuild(r *client.Result) (names []string) {
+func tablesToRebuild(r *job.Result) (names []string) {
 	if len(r.Tables) == 0 {
 		return []string{job.MatchAll}
 	}
 	for _, t := range r.Tables {
-		if t.State == client.Failed && causeKind(t) == string(stepRebuild) {
+		if t.State == job.StateFailed && causeKind(t) == string(stepRebuild) {
 			names = append(names, t.Table)
 		}
 	}
@@ -171,16 +172,16 @@ func (c *call) refusedConnections(v *runView) (names []string) {
 }
 
 // actionsFor returns the candidates for the main button, the best first, and further steps.
-func actionsFor(kind string, suggested []client.NextStep, hasWritten bool) (main, others []client.NextStep) {
-	type steps = []client.NextStep
-	needsFlag := slices.ContainsFunc(suggested, func(step client.NextStep) bool { return step != client.StepResume })
-	others = steps{stepEdit, client.StepErrorLimit, client.StepMemory, client.StepFromScratch}
+func actionsFor(kind string, suggested []runhandle.NextStep, hasWritten bool) (main, others []runhandle.NextStep) {
+	type steps = []runhandle.NextStep
+	needsFlag := slices.ContainsFunc(suggested, func(step runhandle.NextStep) bool { return step != runhandle.StepResume })
+	others = steps{stepEdit, runhandle.StepErrorLimit, runhandle.StepMemory, runhandle.StepFromScratch}
 	switch {
 	case kind == string(stepTakeOver) || kind == string(stepMassDelete) || kind == string(stepRebuild):
-		return steps{client.NextStep(kind), stepAgain}, steps{stepEdit}
+		return steps{runhandle.NextStep(kind), stepAgain}, steps{stepEdit}
 	case kind == "keys":
 		return steps{stepEdit}, suggested
-	case kind == "dirty" && slices.Contains(suggested, client.StepErrorLimit):
+	case kind == "dirty" && slices.Contains(suggested, runhandle.StepErrorLimit):
 		return steps{stepShowDirty}, slices.Concat(suggested, others)
 	case needsFlag:
 		return suggested, others
@@ -189,7 +190,7 @@ func actionsFor(kind string, suggested []client.NextStep, hasWritten bool) (main
 	case kind == "auth":
 		return steps{stepAgain}, steps{stepEdit}
 	case kind == "exists" || kind == "config" || kind == "schema" || kind == "missing":
-		return steps{stepEdit}, steps{client.StepResume} // that helps once the user has changed the source or the target
+		return steps{stepEdit}, steps{runhandle.StepResume} // that helps once the user has changed the source or the target
 	case kind == "unreachable" && !hasWritten: // only a new run takes a corrected address
 		return slices.Concat(steps{stepAgain}, suggested), steps{stepEdit}
 	}
@@ -197,7 +198,7 @@ func actionsFor(kind string, suggested []client.NextStep, hasWritten bool) (main
 }
 
 // canTake reports whether the page can carry out a step.
-func (v *runView) canTake(step client.NextStep) bool {
+func (v *runView) canTake(step runhandle.NextStep) bool {
 	switch step {
 	case stepEdit:
 		return v.Job != nil
@@ -205,7 +206,7 @@ func (v *runView) canTake(step client.NextStep) bool {
 		return v.CanRepeat && v.Job.From == v.from && v.Job.To == v.to
 	case stepAgain, stepNewLogin:
 		return v.CanRepeat
-	case client.StepMemory:
+	case runhandle.StepMemory:
 		return v.Backend.IsCluster()
 	}
 	return true

@@ -1,9 +1,6 @@
 package web
 
-import (
-	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/run/job"
-)
+import "github.com/weft-hadoop/weft/internal/run/job"
 
 // rounds returns the state of a run with the setting every, or nil for any other run.
 func (v *runView) rounds() *job.Rounds {
@@ -22,7 +19,7 @@ func (v *runView) HasRepeated() bool { return v.Repeats() && v.rounds().Last != 
 
 // FailedRound returns the last round of an active run if that has failed, and otherwise nil.
 func (v *runView) FailedRound() *job.RoundEnd {
-	if v.Active() && v.HasRepeated() && v.rounds().Last.State == client.Failed {
+	if v.Active() && v.HasRepeated() && v.rounds().Last.State == job.StateFailed {
 		return v.rounds().Last
 	}
 	return nil
@@ -36,11 +33,11 @@ func (v *runView) FailedConstraint() string {
 // HidesTables reports whether the stored results of the tables would mislead. They are those of the last round that has
 // ended, and the stream of a follower has gone on since then. They stay while they explain a failure.
 func (v *runView) HidesTables() bool {
-	if !v.HasRepeated() || v.rounds().Last.State == client.Failed {
+	if !v.HasRepeated() || v.rounds().Last.State == job.StateFailed {
 		return false
 	}
 	if v.Active() {
 		return v.Status.LogReport() != nil && (v.Status.Tables == nil || v.Status.Tables.Failed == 0)
 	}
-	return v.rounds().Last.Log != nil && v.Status.Result.State == client.Killed
+	return v.rounds().Last.Log != nil && v.Status.Result.State == job.StateKilled
 }

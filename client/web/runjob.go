@@ -4,14 +4,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // jobOfRun returns the job file of a run, or nil if that is not certain. canRepeat says that starting the file does what
 // the run did, apart from later edits.
-func (s *Server) jobOfRun(spec *client.Spec) (file *listedFile, canRepeat bool) {
+func (s *Server) jobOfRun(spec *job.Spec) (file *listedFile, canRepeat bool) {
 	run := *identityOf(spec)
-	isOwner := func(f listedFile) bool { return f.JobSummary != nil && f.identity.Has(run) }
+	isOwner := func(f listedFile) bool { return f.Summary != nil && f.identity.Has(run) }
 	var found listedFile
 	if name, isInside := strings.CutPrefix(run.File, s.jobs.Name()+"/"); isInside { // the list of files may be older than the run
 		found = s.listFile(name, listedFile{})

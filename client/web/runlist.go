@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
-func runListRoutes() []route {
-	return []route{{"GET /runs", viewers, shows, (*call).runList}}
+func runListRoutes() []urlRoute {
+	return []urlRoute{{"GET /runs", viewers, shows, (*call).runList}}
 }
 
 const rowsOfList = 50
@@ -72,7 +72,7 @@ func (c *call) runList() error {
 	runs, g := c.allRuns()
 	filter := runFilterOf(c.r.URL.Query())
 	rest := filter
-	if f := c.listFile(filter.Job, listedFile{}); f.JobSummary != nil { // the page of a job gives its file, because a name may have several
+	if f := c.listFile(filter.Job, listedFile{}); f.Summary != nil { // the page of a job gives its file, because a name may have several
 		runs, rest.Job = f.ownRuns(runs), ""
 	}
 	runs, p := pageOf(c, rest.apply(runs), rowsOfList)
@@ -80,6 +80,6 @@ func (c *call) runList() error {
 		listPage
 		Filter runFilter
 		Runs   []listedRun
-		Ended  []client.State
+		Ended  []job.State
 	}{listPage{g, p, c.r.URL.RequestURI(), filter != runFilter{}, c.rights()}, filter, runs, allStates[2:]})
 }

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/runlog"
 )
 
 // logTail keeps the last lines that are written to it.
@@ -31,7 +31,7 @@ func (c *call) runLogs() error {
 	}
 	var tail logTail
 	query := c.r.URL.Query()
-	if err := run.Logs(c.ctx, &tail, client.LogOptions{Grep: query.Get("q"), Failed: query.Get("failed") == "1", NoValues: !run.Values}); err != nil {
+	if err := runlog.Write(c.ctx, run.Run, &tail, runlog.Options{Grep: query.Get("q"), Failed: query.Get("failed") == "1", NoValues: !run.Values}); err != nil {
 		return err
 	}
 	return c.pageOrFragment(run.ID, "run.log", struct {

@@ -6,20 +6,24 @@ import (
 	"sync"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // All pages take the state and the count of a run from its backend.Outcome.
 
 // The states that only the pages have.
 const (
-	stateStopped  client.State = "STOPPED"
-	stateUnloaded client.State = "UNLOADED"
+	stateStopped  job.State = "STOPPED"
+	stateUnloaded job.State = "UNLOADED"
 )
 
 // lookOf returns the state that a page shows.
-func lookOf(state client.State, o backend.Outcome) client.State {
+func lookOf(state job.State, o backend.Outcome) job.State {
 	switch {
 	case o.IsStopped:
 		return stateStopped
@@ -30,7 +34,7 @@ func lookOf(state client.State, o backend.Outcome) client.State {
 }
 
 // Look returns the state that a list shows.
-func (r listedRun) Look() client.State { return lookOf(r.State, r.Outcome) }
+func (r listedRun) Look() job.State { return lookOf(r.State, r.Outcome) }
 
 // outcomesOfCluster limits the runs of a cluster whose results a list reads.
 const outcomesOfCluster = 200
@@ -56,7 +60,7 @@ func (s *Server) addOutcomes(runs []listedRun) {
 
 // key changes when the run ends.
 func (r listedRun) key() runKey {
-	key := runKey{id: r.RunID, on: client.Backend(r.Backend)}
+	key := runKey{id: r.RunID, on: operation.Backend(r.Backend)}
 	if r.State.Final() {
 		key.ended = r.Started.Unix() + r.ElapsedSeconds
 	}
@@ -70,8 +74,8 @@ type newRuns struct {
 }
 
 // startListed starts a run, and lets all lists show it at once.
-func (s *Server) startListed(ctx context.Context, j *client.Job, o client.StartOptions) (*client.Run, error) {
-	run, err := s.client.Start(ctx, j, o)
+func (s *Server) startListed(ctx context.Context, j *jobload.Job, o start.Options) (*runhandle.Run, error) {
+	run, err := start.Job(ctx, s.client, j, o)
 	if err != nil || run.Ended {
 		return run, err
 	}
@@ -79,8 +83,8 @@ func (s *Server) startListed(ctx context.Context, j *client.Job, o client.StartO
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.runs = slices.DeleteFunc(n.runs, func(r listedRun) bool { return r.RunID == run.ID || r.isOverdue() })
-	n.runs = append(n.runs, listedRun{Summary: client.Summary{RunID: run.ID, Job: j.Name, State: client.Running, Percent: -1,
-		Started: time.Now().UTC(), Backend: string(run.Backend)}, identity: identityOf(j.Spec())})
+	n.runs = append(n.runs, listedRun{Summary: backend.Summary{RunID: run.ID, Job: j.Name, State: job.StateRunning, Percent: -1,
+		Started: time.Now().UTC(), Backend: string(run.Backend)}, identity: identityOf(j.Spec.Masked())})
 	return run, nil
 }
 

@@ -8,16 +8,23 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/client/internal/accept"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/route"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/ui/page"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-func runRoutes() []route {
-	return []route{
+func runRoutes() []urlRoute {
+	return []urlRoute{
 		{"POST /runs", operators, starts, (*call).startFile},
 		{"GET /runs/{id}", viewers, shows, (*call).runPage},
 		{"GET /runs/{id}/logs", editors, shows, (*call).runLogs},
@@ -36,7 +43,7 @@ func runRoutes() []route {
 
 // shownRun is the run that an address names.
 type shownRun struct {
-	*client.Run
+	*runhandle.Run
 	rights
 	// Values says that the user has asked for the values of rows.
 	Values bool
@@ -45,15 +52,15 @@ type shownRun struct {
 }
 
 func (c *call) shownRun() (shownRun, error) {
-	run, err := c.client.Find(c.ctx, c.r.PathValue("id"), client.FindOptions{Backend: client.Backend(c.r.URL.Query().Get("backend"))})
+	run, err := runhandle.Find(c.ctx, c.client, c.r.PathValue("id"), runhandle.FindOptions{Backend: operation.Backend(c.r.URL.Query().Get("backend"))})
 	spell := func(cause string) string {
-		return c.spellCause(cause, func() *client.JobText { return c.jobTextOf(run) })
+		return c.spellCause(cause, func() *jobtext.Text { return c.jobTextOf(run) })
 	}
 	return shownRun{run, c.rights(), c.r.URL.Query().Get("values") == "1", spell}, err
 }
 
 // jobTextOf returns the present text of the job file of a run; nil if the job folder has none.
-func (c *call) jobTextOf(run *client.Run) *client.JobText {
+func (c *call) jobTextOf(run *runhandle.Run) *jobtext.Text {
 	spec, err := run.Spec(c.ctx)
 	if err != nil {
 		return nil
@@ -66,7 +73,7 @@ func (c *call) jobTextOf(run *client.Run) *client.JobText {
 	if err != nil {
 		return nil
 	}
-	return client.NewJobText(string(text))
+	return jobtext.New(string(text))
 }
 
 // Link returns an address below the page of the run. query has names and values.
@@ -89,7 +96,7 @@ func (r shownRun) Part(name string, query ...string) string {
 // Cause returns a cause as the user may see it.
 func (r shownRun) Cause(text string, reason plugins.Reason) string {
 	if !r.Values && !r.HidesValues { // otherwise the user wants the values, or forUser has replaced the whole text
-		text = client.WithoutValues(text, reason)
+		text = phrase.WithoutValues(text, reason)
 	}
 	if r.spell == nil {
 		return text
@@ -101,17 +108,17 @@ func (r shownRun) Cause(text string, reason plugins.Reason) string {
 // no field lies inside them.
 type runView struct {
 	shownRun
-	Status *client.Status
+	Status *backend.Status
 	// Outcome is zero for an active run.
 	Outcome backend.Outcome
 	// Failure is set if the run has ended without success, unless it is a follower that somebody has stopped.
 	Failure *runFailure
 	// Questions are empty unless the user may answer them.
-	Questions []client.Question
+	Questions []accept.Question
 	// Job and CanRepeat are those of jobOfRun.
 	Job       *listedFile
 	CanRepeat bool
-	from, to  client.Endpoint
+	from, to  route.Endpoint
 	// Round explains the FailedRound.
 	Round explanation
 	// StartedBy is empty unless the server of a team has started the run.
@@ -126,7 +133,7 @@ type runView struct {
 	Course    *page.Course
 	Settings  runSettings
 	// Unreadable says why the run folder has not given the course.
-	Unreadable *client.Error
+	Unreadable *apierror.Error
 }
 
 // Active reports whether the run has not ended.
@@ -139,10 +146,10 @@ func (v *runView) CountsChanges() bool {
 }
 
 // Look returns the state that the page shows.
-func (v *runView) Look() client.State { return lookOf(client.State(v.Status.State), v.Outcome) }
+func (v *runView) Look() job.State { return lookOf(job.State(v.Status.State), v.Outcome) }
 
 // Progress returns the counters of an active run. A sync does not know yet which of its written rows change the target.
-func (v *runView) Progress() client.Progress {
+func (v *runView) Progress() tracker.Snapshot {
 	progress := v.Status.Snapshot
 	if v.IsSync {
 		progress.RowsWritten = -1
@@ -156,7 +163,7 @@ func (v *runView) Duration() time.Duration {
 }
 
 // Warnings returns those of the run.
-func (v *runView) Warnings() []client.Warning {
+func (v *runView) Warnings() []job.Warning {
 	if v.Active() {
 		return v.Status.Warnings
 	}
@@ -164,13 +171,13 @@ func (v *runView) Warnings() []client.Warning {
 }
 
 // WarningText returns the message of a warning as the user may see it.
-func (v *runView) WarningText(w client.Warning) string { return v.Cause(w.Message, warningReason(w)) }
+func (v *runView) WarningText(w job.Warning) string { return v.Cause(w.Message, warningReason(w)) }
 
 // SchemaReport says what a run that has ended has done to the definitions of its targets.
 func (v *runView) SchemaReport() job.SchemaReport { return job.SchemaReportOf(v.Status.Result) }
 
 // Lacks says what the target lacks. Of the active runs only a repeated one knows that.
-func (v *runView) Lacks() []client.Lack {
+func (v *runView) Lacks() []job.Lack {
 	if v.Active() {
 		return v.Status.Lacks
 	}
@@ -182,7 +189,7 @@ var lackKinds = strings.Split("unknown,schemas,tables,columns,system versioning,
 	"generated columns,defaults,automatic timestamps,enums,sequences,collations of keys,deferred constraints,partitions,indexes", ",")
 
 // LackKey returns the key of the text that names what the target lacks; "" for a rare kind, which has none.
-func (v *runView) LackKey(l client.Lack) string {
+func (v *runView) LackKey(l job.Lack) string {
 	if !slices.Contains(lackKinds, l.Kind) {
 		return ""
 	}
@@ -190,7 +197,7 @@ func (v *runView) LackKey(l client.Lack) string {
 }
 
 // warningReason lets the remarks about a plan keep their quotes, which are those of columns.
-func warningReason(w client.Warning) plugins.Reason {
+func warningReason(w job.Warning) plugins.Reason {
 	if w.Subject == "plan" {
 		return plugins.ReasonSchema
 	}
@@ -202,12 +209,12 @@ func (v *runView) HasValues() bool {
 	if v.HidesValues {
 		return false
 	}
-	has := func(text string, reason plugins.Reason) bool { return client.WithoutValues(text, reason) != text }
-	if slices.ContainsFunc(v.Warnings(), func(w client.Warning) bool { return has(w.Message, warningReason(w)) }) {
+	has := func(text string, reason plugins.Reason) bool { return phrase.WithoutValues(text, reason) != text }
+	if slices.ContainsFunc(v.Warnings(), func(w job.Warning) bool { return has(w.Message, warningReason(w)) }) {
 		return true
 	}
 	if r := v.Status.Result; r != nil {
-		return has(r.Cause, r.Reason) || slices.ContainsFunc(r.Tables, func(t client.TableResult) bool { return t.Cause != "" && has(t.Cause, t.Reason) })
+		return has(r.Cause, r.Reason) || slices.ContainsFunc(r.Tables, func(t job.TableResult) bool { return t.Cause != "" && has(t.Cause, t.Reason) })
 	}
 	return v.Status.Tables != nil && v.Status.Tables.Failed > 0 || v.FailedRound() != nil
 }
@@ -243,28 +250,28 @@ func (c *call) runPage() (err error) {
 func (c *call) readStatus(v *runView) (err error) {
 	v.Status, err = v.Run.Status(c.ctx)
 	code := ""
-	if lost, ok := errors.AsType[*client.Error](err); ok && lost.Code == errcode.StateUnknown {
-		v.Status, code = backend.StatusOf(&client.Result{RunID: v.ID, State: client.Failed, Cause: lost.Message, Hint: lost.Hint, Uncounted: lost.Message}), lost.Code
+	if lost, ok := errors.AsType[*apierror.Error](err); ok && lost.Code == errcode.StateUnknown {
+		v.Status, code = backend.StatusOf(&job.Result{RunID: v.ID, State: job.StateFailed, Cause: lost.Message, Hint: lost.Hint, Uncounted: lost.Message}), lost.Code
 	} else if err != nil {
 		return err
 	}
 	whole := v.Status
 	v.Status = forUser(c, whole)
-	if v.Backend == client.Local && v.Status.State == string(client.Accepted) { // it waits in no queue
-		v.Status.State = string(client.Running)
+	if v.Backend == operation.Local && v.Status.State == string(job.StateAccepted) { // it waits in no queue
+		v.Status.State = string(job.StateRunning)
 	}
 	if spec, err := v.Spec(c.ctx); err == nil { // else the section of the settings says why
 		v.Status.Job = cmp.Or(v.Status.Job, spec.Name)
 		v.Job, v.CanRepeat = c.jobOfRun(spec)
-		v.from, v.to = spec.Endpoints()
+		v.from, v.to = route.Endpoints(spec)
 		v.StartedBy = c.accountText(spec.StartedBy)
-		v.IsSync = (*job.Spec)(spec).OnlySyncs()
+		v.IsSync = spec.OnlySyncs()
 	}
 	r := v.Status.Result
 	if r != nil {
 		v.Outcome = backend.OutcomeOf(whole.Result)
 	}
-	if r != nil && r.State != client.Succeeded && !v.Outcome.IsStopped {
+	if r != nil && r.State != job.StateSucceeded && !v.Outcome.IsStopped {
 		v.Failure = v.failureOf(r)
 		if c.seesValues() {
 			v.Failure.Connections = c.refusedConnections(v)

@@ -14,7 +14,9 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
@@ -28,9 +30,9 @@ func (u *testUI) startByPage(name, text string) shownRun {
 func (u *testUI) awaitRedirect(a testAnswer) shownRun {
 	u.t.Helper()
 	id, _, _ := strings.Cut(strings.TrimPrefix(a.want(303).Header.Get("Location"), "/runs/"), "?")
-	run, err := u.client.Find(u.t.Context(), id, client.FindOptions{Backend: client.Local})
+	run, err := runhandle.Find(u.t.Context(), u.client, id, runhandle.FindOptions{Backend: operation.Local})
 	if err == nil {
-		_, err = run.Wait(u.t.Context(), client.WaitOptions{})
+		_, err = run.Wait(u.t.Context(), runhandle.WaitOptions{})
 	}
 	if err != nil {
 		u.t.Fatal(err)
@@ -108,11 +110,11 @@ func TestPageOfDamagedAndOfLargeRun(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(folder, "history.json"), []byte("{"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	result := client.Result{RunID: run.ID, State: client.Failed}
+	result := job.Result{RunID: run.ID, State: job.StateFailed}
 	for i := range 10000 {
-		result.Tables = append(result.Tables, client.TableResult{Table: fmt.Sprintf("t%05d", i), State: client.Succeeded})
+		result.Tables = append(result.Tables, job.TableResult{Table: fmt.Sprintf("t%05d", i), State: job.StateSucceeded})
 	}
-	result.Tables[9000] = client.TableResult{Table: "<u>z", State: client.Failed, Cause: "bad 'PRIVATE'", Hint: "weft resume x --from-scratch begins anew"}
+	result.Tables[9000] = job.TableResult{Table: "<u>z", State: job.StateFailed, Cause: "bad 'PRIVATE'", Hint: "weft resume x --from-scratch begins anew"}
 	text, _ := json.Marshal(result)
 	if err := os.WriteFile(filepath.Join(folder, "result.json"), text, 0o600); err != nil {
 		t.Fatal(err)

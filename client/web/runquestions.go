@@ -3,8 +3,8 @@ package web
 import (
 	"slices"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/accept"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 )
 
 // readQuestions finds what an editor may answer. Those of a follower belong to its last round.
@@ -13,14 +13,14 @@ func (c *call) readQuestions(v *runView) {
 	case v.ReadOnly || c.need(editors) != nil:
 	case v.Status.Result != nil:
 		var err error
-		if v.Questions, err = v.Run.Questions(c.ctx); err != nil { // the result lacks only the question of a refused start
+		if v.Questions, err = accept.Questions(c.ctx, v.Run); err != nil { // the result lacks only the question of a refused start
 			v.Questions = nil
 			for _, q := range accept.QuestionsOf(v.Status.Result) {
-				v.Questions = append(v.Questions, client.Question(q))
+				v.Questions = append(v.Questions, accept.Question(q))
 			}
 		}
 	case v.FailedRound() != nil:
-		v.Questions, _ = v.Run.Questions(c.ctx) // the card of that round still has the command
+		v.Questions, _ = accept.Questions(c.ctx, v.Run) // the card of that round still has the command
 	}
 }
 
@@ -30,7 +30,7 @@ func (c *call) acceptRun() error {
 		return err
 	}
 	form := c.r.PostFormValue
-	answered, err := c.accept(run.WithTable(form("table")), client.AcceptOptions{Answer: form("answer"), Seen: form("seen")})
+	answered, err := c.accept(run.WithTable(form("table")), accept.Options{Answer: form("answer"), Seen: form("seen")})
 	if err != nil {
 		return err
 	}
@@ -38,23 +38,23 @@ func (c *call) acceptRun() error {
 	if err := c.readStatus(v); err != nil {
 		return err
 	}
-	v.Questions = append(slices.DeleteFunc(v.Questions, func(q client.Question) bool { // only the answer knows where it was stored
-		return slices.ContainsFunc(answered, func(a client.Question) bool { return a.Table == q.Table && a.Kind == q.Kind })
+	v.Questions = append(slices.DeleteFunc(v.Questions, func(q accept.Question) bool { // only the answer knows where it was stored
+		return slices.ContainsFunc(answered, func(a accept.Question) bool { return a.Table == q.Table && a.Kind == q.Kind })
 	}), answered...)
 	return c.pageOrFragment(run.ID, "run.questions", v)
 }
 
 // QuestionsThatAre returns the answered questions, or the open ones.
-func (v *runView) QuestionsThatAre(answered bool) []client.Question {
-	return slices.DeleteFunc(slices.Clone(v.Questions), func(q client.Question) bool { return (q.Answered != "") != answered })
+func (v *runView) QuestionsThatAre(answered bool) []accept.Question {
+	return slices.DeleteFunc(slices.Clone(v.Questions), func(q accept.Question) bool { return (q.Answered != "") != answered })
 }
 
 // accept answers in the name of the team's user.
-func (c *call) accept(run *client.Run, o client.AcceptOptions) ([]client.Question, error) {
+func (c *call) accept(run *runhandle.Run, o accept.Options) ([]accept.Question, error) {
 	if c.team != nil {
 		o.By = c.user.Name
 	}
-	return run.Accept(c.ctx, o)
+	return accept.Answer(c.ctx, run, o)
 }
 
 type apiQuestionsInput struct {
@@ -63,7 +63,7 @@ type apiQuestionsInput struct {
 }
 
 type apiQuestions struct {
-	Questions []client.Question `json:"questions"`
+	Questions []accept.Question `json:"questions"`
 }
 
 func (c *call) apiQuestions(in *apiQuestionsInput) (*apiQuestions, error) {
@@ -71,7 +71,7 @@ func (c *call) apiQuestions(in *apiQuestionsInput) (*apiQuestions, error) {
 	if err != nil {
 		return nil, err
 	}
-	questions, err := run.Questions(c.ctx)
+	questions, err := accept.Questions(c.ctx, run)
 	return &apiQuestions{questions}, err
 }
 
@@ -86,6 +86,6 @@ func (c *call) apiAccept(in *apiAcceptInput) (*apiQuestions, error) {
 	if err != nil {
 		return nil, err
 	}
-	answered, err := c.accept(run, client.AcceptOptions{Answer: in.Answer})
+	answered, err := c.accept(run, accept.Options{Answer: in.Answer})
 	return &apiQuestions{answered}, err
 }

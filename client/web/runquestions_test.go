@@ -6,7 +6,9 @@ import (
 	"os"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/accept"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/question"
 )
 
@@ -34,7 +36,7 @@ func TestRunPageOffersTheAnswers(t *testing.T) {
 	s := newAPIShop(t)
 	text := s.syncOverForeignRows()
 	run := s.startByPage("people.json", text)
-	questions, err := run.Questions(t.Context())
+	questions, err := accept.Questions(t.Context(), run.Run)
 	if len(questions) != 1 {
 		t.Fatalf("the questions are %v: %v", questions, err)
 	}
@@ -43,7 +45,7 @@ func TestRunPageOffersTheAnswers(t *testing.T) {
 	s.post(run.Link("/accept"), url.Values{"answer": {"take-over"}, "seen": {"other"}}).want(400, "asked something else")
 	s.post(run.Link("/accept"), url.Values{"answer": {"take-over"}, "seen": {seen}}).want(200, "The answer is stored")
 	next := s.startByPage("people.json", text)
-	if result, err := next.Wait(t.Context(), client.WaitOptions{}); err != nil || result.State != client.Succeeded {
+	if result, err := next.Wait(t.Context(), runhandle.WaitOptions{}); err != nil || result.State != job.StateSucceeded {
 		t.Fatalf("the next run has %+v: %v", result, err)
 	}
 	s.get(next.Link("")).want(200).lacks("Your decision")

@@ -10,7 +10,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -21,7 +26,7 @@ import (
 
 // follower is an active run with the setting every, or one that the server of a team is going to resume.
 type follower struct {
-	*client.Run
+	*runhandle.Run
 	spec   *job.Spec
 	params map[string]string
 	// hasAllParams is false if one of them is a secret.
@@ -32,7 +37,7 @@ type follower struct {
 type replacements struct{ sync.Mutex }
 
 // saveAndReplace calls save, which writes a text to a file of the job folder, and replaces the followers of that job.
-func (c *call) saveAndReplace(d *client.Draft, file string, text *client.JobText, save func() error) error {
+func (c *call) saveAndReplace(d *draft.Draft, file string, text *jobtext.Text, save func() error) error {
 	if d.File() != file || d.IsSaved(text) {
 		return save()
 	}
@@ -69,8 +74,8 @@ func (c *call) replace(followers []follower, file string, text []byte, startsIts
 	}
 	for _, f := range slices.DeleteFunc(followers, startsItself) {
 		j, err := c.loadFor(f, file, text)
-		if err == nil && (*job.Spec)(j.Spec()).Repeats() {
-			_, err = c.start(file, j, client.StartOptions{Backend: f.Backend})
+		if err == nil && j.Spec.Repeats() {
+			_, err = c.start(file, j, start.Options{Backend: f.Backend})
 		}
 		if err != nil {
 			return c.refusal(http.StatusConflict, "replace.notStarted", "replace.notStartedHint", f.ID, c.problemOf(err).Message)
@@ -86,14 +91,14 @@ func (c *call) hasEnded(f follower) bool {
 }
 
 // loadFor loads a text with the variables of a follower.
-func (c *call) loadFor(f follower, file string, text []byte) (*client.Job, error) {
-	return c.client.Load(filepath.Join(c.jobs.Name(), file), client.LoadOptions{Text: text, Params: f.params})
+func (c *call) loadFor(f follower, file string, text []byte) (*jobload.Job, error) {
+	return jobload.Load(c.client, filepath.Join(c.jobs.Name(), file), jobload.Options{Text: text, Params: f.params})
 }
 
 // followersOf asks the back ends, because the lists of the pages may be older than a run.
 func (c *call) followersOf(file string) (followers []follower, _ error) {
 	saved := c.listFile(file, listedFile{})
-	if saved.JobSummary == nil {
+	if saved.Summary == nil {
 		return nil, nil
 	}
 	keys, err := c.activeRunsOf(saved)
@@ -101,7 +106,7 @@ func (c *call) followersOf(file string) (followers []follower, _ error) {
 		return nil, err
 	}
 	for _, key := range keys {
-		run, err := c.client.Find(c.ctx, key.id, client.FindOptions{Backend: key.on})
+		run, err := runhandle.Find(c.ctx, c.client, key.id, runhandle.FindOptions{Backend: key.on})
 		if err != nil {
 			return nil, err
 		}
@@ -109,9 +114,9 @@ func (c *call) followersOf(file string) (followers []follower, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		if own, _ := c.jobOfRun(spec); own != nil && own.File == saved.File && (*job.Spec)(spec).Repeats() {
-			params, hasAll := start.ParamsOf((*job.Spec)(spec))
-			followers = append(followers, follower{run, (*job.Spec)(spec), params, hasAll})
+		if own, _ := c.jobOfRun(spec); own != nil && own.File == saved.File && spec.Repeats() {
+			params, hasAll := start.ParamsOf(spec)
+			followers = append(followers, follower{run, spec, params, hasAll})
 		}
 	}
 	return followers, nil
@@ -119,7 +124,7 @@ func (c *call) followersOf(file string) (followers []follower, _ error) {
 
 // activeRunsOf returns the active runs with the name or the identity of a job, and the followers that wait for a retry.
 func (c *call) activeRunsOf(saved listedFile) (keys []runKey, _ error) {
-	rows, err := c.client.List(c.ctx, client.ListOptions{Backend: client.Local})
+	rows, err := runhandle.List(c.ctx, c.client, runhandle.ListOptions{Backend: operation.Local})
 	if err != nil {
 		return nil, err
 	}
@@ -131,7 +136,7 @@ func (c *call) activeRunsOf(saved listedFile) (keys []runKey, _ error) {
 	for _, row := range append(rows, c.activeOnCluster(saved)...) {
 		isOwn := row.Job == saved.Name
 		if !isOwn && row.RunID != "" { // the name may have changed on the disk. A run without a folder is of another user
-			_ = c.client.VisitSpecs(c.ctx, client.Backend(row.Backend), []string{row.RunID}, func(_ int, spec *client.Spec) {
+			_ = runhandle.VisitSpecs(c.ctx, c.client, operation.Backend(row.Backend), []string{row.RunID}, func(_ int, spec *job.Spec) {
 				isOwn = saved.identity.Has(*identityOf(spec))
 			})
 		}
@@ -155,15 +160,15 @@ func isWatchedFollower(r *scheduler.Run) bool {
 }
 
 // activeOnCluster lets a cluster that is down delay only the save of a job that may repeat. Its last list stands in for it.
-func (c *call) activeOnCluster(saved listedFile) (rows []client.Summary) {
-	j, err := c.client.Load(filepath.Join(c.jobs.Name(), saved.File), c.loadOptionsFor(saved.File, nil))
-	if err == nil && !(*job.Spec)(j.Spec()).Repeats() || !c.client.HasCluster() {
+func (c *call) activeOnCluster(saved listedFile) (rows []backend.Summary) {
+	j, err := jobload.Load(c.client, filepath.Join(c.jobs.Name(), saved.File), c.loadOptionsFor(saved.File, nil))
+	if err == nil && !j.Spec.Repeats() || !c.client.HasCluster() {
 		return nil
 	}
 	const patience = 15 * time.Second
 	ctx, cancel := context.WithTimeout(c.ctx, patience)
 	defer cancel()
-	if rows, err = c.client.List(ctx, client.ListOptions{Backend: c.client.Cluster()}); err == nil {
+	if rows, err = runhandle.List(ctx, c.client, runhandle.ListOptions{Backend: c.client.Cluster()}); err == nil {
 		return rows
 	}
 	for _, r := range stateOf[listings](c.Server).clusterRuns.items() {

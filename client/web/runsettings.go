@@ -4,18 +4,18 @@ import (
 	"encoding/json"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 )
 
 // runSettings is the job of a run as text, with masked secrets.
 type runSettings struct {
 	Source, Target, Text string
 	HasTables            bool
-	Problem              *client.Error
+	Problem              *apierror.Error
 }
 
-func (c *call) settingsOf(run *client.Run) runSettings {
+func (c *call) settingsOf(run *runhandle.Run) runSettings {
 	spec, err := run.Spec(c.ctx)
 	if err != nil {
 		return runSettings{Problem: c.problemOf(err)}
@@ -25,5 +25,5 @@ func (c *call) settingsOf(run *client.Run) runSettings {
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
 	err = encoder.Encode(spec)
-	return runSettings{spec.Reader.Plugin, spec.Writer.Plugin, c.mask.Text(text.String()), (*job.Spec)(spec).HasTables(), c.problemOf(err)}
+	return runSettings{spec.Reader.Plugin, spec.Writer.Plugin, c.mask.Text(text.String()), spec.HasTables(), c.problemOf(err)}
 }

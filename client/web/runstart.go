@@ -11,13 +11,16 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 )
 
 // runLink returns the address of a run's page, or of a page below it such as "/dirty".
-func runLink(id string, on client.Backend, below string) string {
+func runLink(id string, on operation.Backend, below string) string {
 	return "/runs/" + url.PathEscape(id) + below + "?backend=" + url.QueryEscape(string(on))
 }
 
@@ -34,7 +37,7 @@ type startWishes struct {
 
 // checkedStart is the start of each button, and of the API. A run with an id of the caller's choice may be a repeated
 // one, and only the ledger can judge that.
-func (c *call) checkedStart(file string, j *client.Job, o client.StartOptions, wishes startWishes) (*client.Run, error) {
+func (c *call) checkedStart(file string, j *jobload.Job, o start.Options, wishes startWishes) (*runhandle.Run, error) {
 	if o.RunID != "" || c.belongsToSchedule(file, j) { // start refuses the second
 		return c.start(file, j, o)
 	}
@@ -54,11 +57,11 @@ func (c *call) checkedStart(file string, j *client.Job, o client.StartOptions, w
 }
 
 // askBeforeSecondAppend returns a refusal that ui.js turns into a question.
-func (c *call) askBeforeSecondAppend(j *client.Job) error {
+func (c *call) askBeforeSecondAppend(j *jobload.Job) error {
 	const patience = 15 * time.Second // a cluster that is down must not keep a job from this machine
 	ctx, cancel := context.WithTimeout(c.ctx, patience)
 	defer cancel()
-	earlier, err := c.client.RunThatMayBeDoubled(ctx, j)
+	earlier, err := start.RunThatMayBeDoubled(ctx, c.client, j)
 	if earlier == "" && err == nil {
 		return nil
 	}
@@ -75,7 +78,7 @@ func (c *call) askBeforeSecondAppend(j *client.Job) error {
 }
 
 // startAndShow starts a run that outlives the server, and sends the browser to its page.
-func (c *call) startAndShow(file string, j *client.Job, o client.StartOptions, hasParams bool) error {
+func (c *call) startAndShow(file string, j *jobload.Job, o start.Options, hasParams bool) error {
 	run, err := c.checkedStart(file, j, o, startWishes{hasOwnRows: hasParams, appendsAgain: c.r.PostFormValue(appendAgainField) != ""})
 	if err != nil {
 		return err
@@ -84,9 +87,9 @@ func (c *call) startAndShow(file string, j *client.Job, o client.StartOptions, h
 }
 
 // withRemedy returns the job for one run with the fields permit and rebuild.
-func withRemedy(j *client.Job, fields url.Values) (_ *client.Job, err error) {
+func withRemedy(j *jobload.Job, fields url.Values) (_ *jobload.Job, err error) {
 	for _, permit := range fields["permit"] {
-		if j, err = j.WithPermission(client.SyncPermission(permit)); err != nil {
+		if j, err = j.WithPermission(jobload.SyncPermission(permit)); err != nil {
 			return nil, err
 		}
 	}
@@ -144,7 +147,7 @@ func (c *call) startFile() error {
 	if len(params) > 0 {
 		o.Params = params
 	}
-	j, err := c.client.Load(filepath.Join(c.jobs.Name(), file), o)
+	j, err := jobload.Load(c.client, filepath.Join(c.jobs.Name(), file), o)
 	if err == nil {
 		j, err = withRemedy(j, c.r.PostForm)
 	}
@@ -154,6 +157,6 @@ func (c *call) startFile() error {
 	if len(params) == 0 && c.belongsToSchedule(file, j) {
 		return c.runLatest()
 	}
-	start := client.StartOptions{Backend: client.Backend(c.r.PostFormValue("backend")), RunID: c.r.PostFormValue("run")}
+	start := start.Options{Backend: operation.Backend(c.r.PostFormValue("backend")), RunID: c.r.PostFormValue("run")}
 	return c.startAndShow(file, j, start, len(params) > 0)
 }

@@ -8,8 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
@@ -18,27 +19,27 @@ type runTables struct {
 	Rows         []runTable
 	Pager        pager
 	Search, Page string
-	Problem      *client.Error
+	Problem      *apierror.Error
 	IsPending    bool
 	Explained    map[string]explanation
 }
 
 // runTable is a table of a run. Percent is -1 unless it is moving.
 type runTable struct {
-	client.TableResult
+	job.TableResult
 	Percent float64
 }
 
 // Steps returns the next steps that are for this table alone.
-func (t runTable) Steps() []client.NextStep {
-	return slices.DeleteFunc(client.NextStepsOf(t.Remedies()), func(step client.NextStep) bool { return !isForOneTable(step) })
+func (t runTable) Steps() []runhandle.NextStep {
+	return slices.DeleteFunc(runhandle.NextStepsOf(t.Remedies()), func(step runhandle.NextStep) bool { return !isForOneTable(step) })
 }
 
 // Changed returns backend.ChangedRows for this table.
 func (t runTable) Changed() int64 { return backend.ChangedRows(t.TableResult) }
 
 // Look returns the state that a page shows.
-func (t runTable) Look() client.State {
+func (t runTable) Look() job.State {
 	return lookOf(t.State, backend.Outcome{IsOldDay: backend.HasLeftOldDay(t.TableResult)})
 }
 
@@ -56,15 +57,15 @@ func (t runTable) Duration() time.Duration {
 	return time.Duration(t.DurationMillis) * time.Millisecond
 }
 
-func isForOneTable(step client.NextStep) bool {
-	return step == client.StepFromScratch || step == client.StepAcceptDeleted
+func isForOneTable(step runhandle.NextStep) bool {
+	return step == runhandle.StepFromScratch || step == runhandle.StepAcceptDeleted
 }
 
 // tablePace is for lists that take a look into each table's folder, so the pauses grow with the number of tables.
 var tablePace = pace{factor: 20, shortest: time.Second, firstWait: time.Second}
 
 // storedTables asks the run folder for the tables.
-func storedTables(ctx context.Context, run *client.Run) ([]runTable, error) {
+func storedTables(ctx context.Context, run *runhandle.Run) ([]runTable, error) {
 	list, err := run.Tables(ctx)
 	rows := make([]runTable, 0, len(list))
 	for _, t := range list {
@@ -94,7 +95,7 @@ func (c *call) allTables(v *runView) (rows []runTable, ready bool, err error) {
 }
 
 // withProgress returns a new list of the stored tables, in which the active ones are current.
-func withProgress(stored []runTable, status *client.Status) []runTable {
+func withProgress(stored []runTable, status *backend.Status) []runTable {
 	rows := slices.Clone(stored)
 	if status.Tables == nil {
 		return rows
@@ -105,7 +106,7 @@ func withProgress(stored []runTable, status *client.Status) []runTable {
 	}
 	for _, now := range status.Tables.Active {
 		if i, ok := places[now.Name]; ok {
-			rows[i] = runTable{client.TableResult{Table: now.Name, Target: rows[i].Target, State: client.State(now.State), Counters: now.Counters}, now.Percent}
+			rows[i] = runTable{job.TableResult{Table: now.Name, Target: rows[i].Target, State: job.State(now.State), Counters: now.Counters}, now.Percent}
 		}
 	}
 	return rows
@@ -120,13 +121,13 @@ func (c *call) readTables(v *runView) {
 	rows = slices.DeleteFunc(rows, func(r runTable) bool { return !strings.Contains(strings.ToLower(r.Table+"\n"+r.Target), search) })
 	rank := func(r *runTable) int {
 		switch {
-		case r.State == client.Failed:
+		case r.State == job.StateFailed:
 			return 0
-		case r.State != client.Succeeded && r.State != client.Accepted:
+		case r.State != job.StateSucceeded && r.State != job.StateAccepted:
 			return 1
 		case r.RowsDirty > 0:
 			return 2
-		case r.State == client.Succeeded:
+		case r.State == job.StateSucceeded:
 			return 3
 		}
 		return 4

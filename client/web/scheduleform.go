@@ -9,7 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/draft"
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/internal/jobfile"
@@ -21,14 +22,14 @@ import (
 
 // scheduleForm is the schedule of a job as its forms show it.
 type scheduleForm struct {
-	// ScheduleOptions has the installed Params, without those in the job file.
-	client.ScheduleOptions
+	// Options has the installed Params, without those in the job file.
+	schedules.Options
 	// written is the "schedule" in the job file, which may be empty. InFile says that the server of a team follows it.
 	written jobfile.Schedule
 	InFile  bool
 	// After has the parents of the job. Others has the jobs that could become one.
 	After, Others []string
-	Variables     []client.Variable
+	Variables     []draft.Variable
 }
 
 // variableField begins the name of the field for a variable of a schedule.
@@ -41,18 +42,18 @@ var clockVariables = []string{"today", "yesterday", "now", "previousStart"}
 func (c *call) scheduleFormOf(file string, text []byte) (f *scheduleForm, err error) {
 	f = &scheduleForm{}
 	if file != "" {
-		f.ScheduleOptions, err = c.client.InstalledScheduleOptions(c.ctx, filepath.Join(c.jobs.Name(), file))
+		f.Options, err = schedules.InstalledOptions(c.ctx, c.client, filepath.Join(c.jobs.Name(), file))
 	}
 	if s, _ := jobfile.ReadSchedule(file, text, nil); s != nil { // the page shows a mistake elsewhere
 		f.written, f.InFile = *s, s.HasStarts() && c.team != nil
 	}
 	if f.InFile {
 		s := f.written
-		f.ScheduleOptions, f.After = client.ScheduleOptions{At: s.At, Zone: cmp.Or(s.Zone, f.Zone), Submit: s.Submit}, s.After
+		f.Options, f.After = schedules.Options{At: s.At, Zone: cmp.Or(s.Zone, f.Zone), Submit: s.Submit}, s.After
 	} else if f.At == "" {
 		f.At = "0 2 * * *"
 	}
-	if d, t, err := c.client.OpenDraft(file, text); err == nil {
+	if d, t, err := draft.Open(c.client, file, text); err == nil {
 		f.addVariables(d.Variables(t))
 	}
 	return f, err
@@ -73,11 +74,11 @@ func (f *scheduleForm) values() map[string]string {
 }
 
 // addVariables lists those that the job uses, and then the others that have a value.
-func (f *scheduleForm) addVariables(used []client.Variable) {
+func (f *scheduleForm) addVariables(used []draft.Variable) {
 	values := f.values()
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		if !slices.ContainsFunc(used, func(v client.Variable) bool { return v.Name == name }) {
-			used = append(used, client.Variable{Name: name, IsSecret: secrettext.KeyName().MatchString(name)})
+		if !slices.ContainsFunc(used, func(v draft.Variable) bool { return v.Name == name }) {
+			used = append(used, draft.Variable{Name: name, IsSecret: secrettext.KeyName().MatchString(name)})
 		}
 	}
 	for _, v := range used {
@@ -107,12 +108,12 @@ func (c *call) postedValues(f *scheduleForm) map[string]string {
 }
 
 // postedOptions returns the options after the changes of the request.
-func (c *call) postedOptions(f *scheduleForm) client.ScheduleOptions {
-	o := f.ScheduleOptions
+func (c *call) postedOptions(f *scheduleForm) schedules.Options {
+	o := f.Options
 	o.At, o.Submit = strings.TrimSpace(c.r.PostFormValue("at")), c.r.PostFormValue("submit") != ""
-	o.Scheduler, o.Zone = client.Scheduler(c.r.PostFormValue("scheduler")), ""
+	o.Scheduler, o.Zone = schedules.Scheduler(c.r.PostFormValue("scheduler")), ""
 	if c.team != nil {
-		o.Scheduler, o.Zone = client.Server, strings.TrimSpace(c.r.PostFormValue("zone"))
+		o.Scheduler, o.Zone = schedules.Server, strings.TrimSpace(c.r.PostFormValue("zone"))
 	}
 	o.Params = c.postedValues(f)
 	maps.DeleteFunc(o.Params, func(name, value string) bool { // a copy would hide a later change of the file
@@ -150,7 +151,7 @@ func (c *call) writeSchedule(file string, f *scheduleForm, after []string) error
 	if o.At == "" { // the first parent has the times and their zone
 		o.Zone = ""
 	}
-	hasNewSecret := slices.ContainsFunc(f.Variables, func(v client.Variable) bool { return v.IsSecret && o.Params[v.Name] != "" })
+	hasNewSecret := slices.ContainsFunc(f.Variables, func(v draft.Variable) bool { return v.IsSecret && o.Params[v.Name] != "" })
 	if hasNewSecret || o.Dialect != "" || o.Strict {
 		return c.refusal(http.StatusBadRequest, "schedule.notInFile", "schedule.notInFileHint")
 	}
@@ -175,10 +176,10 @@ func (c *call) writeSchedule(file string, f *scheduleForm, after []string) error
 		written, isWritten := f.written.Params[v.Name]
 		change(value != written || isSet != isWritten, isSet, value, "params", v.Name)
 	}
-	return c.withVariableHint(c.editSeenFile(func(d *client.Draft, t *client.JobText) error { return changeSchedule(d, t, changes) }))
+	return c.withVariableHint(c.editSeenFile(func(d *draft.Draft, t *jobtext.Text) error { return changeSchedule(d, t, changes) }))
 }
 
-func changeSchedule(d *client.Draft, t *client.JobText, changes []schedules.Change) error {
+func changeSchedule(d *draft.Draft, t *jobtext.Text, changes []schedules.Change) error {
 	text, err := schedules.Changed(t.String(), changes)
 	if err == nil {
 		*t = *d.Read(text)
@@ -188,8 +189,8 @@ func changeSchedule(d *client.Draft, t *client.JobText, changes []schedules.Chan
 
 // withVariableHint lets an error about a variable without a value name the field of the form, in place of a flag.
 func (c *call) withVariableHint(err error) error {
-	if problem, isKnown := errors.AsType[*client.Error](err); isKnown && problem.Code == diag.CodeMissingVariable {
-		return &client.Error{Code: problem.Code, ExitCode: problem.ExitCode, Message: problem.Message, Hint: c.text("schedule.variableHint")}
+	if problem, isKnown := errors.AsType[*apierror.Error](err); isKnown && problem.Code == diag.CodeMissingVariable {
+		return &apierror.Error{Code: problem.Code, ExitCode: problem.ExitCode, Message: problem.Message, Hint: c.text("schedule.variableHint")}
 	}
 	return err
 }

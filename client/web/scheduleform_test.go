@@ -8,7 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/retirement"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 )
 
@@ -26,14 +30,14 @@ func withPrivateCrontab(t *testing.T) func(*Options) {
 
 func TestFormsKeepTheOptionsOfASchedule(t *testing.T) {
 	d := newDayTables(t)
-	for by, u := range map[client.Scheduler]*testUI{client.Cron: newTestUI(t, withPrivateCrontab(t)), client.Server: newTestTeam(t).editor} {
-		path, zone := u.writeJob("a.json", d.jobWithoutValue("orders", "stage")), map[client.Scheduler]string{client.Server: "UTC"}[by]
-		_, err := u.client.InstallSchedule(t.Context(), path, client.ScheduleOptions{Scheduler: by, At: d.at, Zone: zone, Strict: true,
+	for by, u := range map[schedules.Scheduler]*testUI{schedules.Cron: newTestUI(t, withPrivateCrontab(t)), schedules.Server: newTestTeam(t).editor} {
+		path, zone := u.writeJob("a.json", d.jobWithoutValue("orders", "stage")), map[schedules.Scheduler]string{schedules.Server: "UTC"}[by]
+		_, err := schedules.Install(t.Context(), u.client, path, schedules.Options{Scheduler: by, At: d.at, Zone: zone, Strict: true,
 			Params: map[string]string{"dt": "${yesterday}"}})
 		failOn(t, err)
 		want := func(at, value string) {
 			t.Helper()
-			o, err := u.client.InstalledScheduleOptions(t.Context(), path)
+			o, err := schedules.InstalledOptions(t.Context(), u.client, path)
 			if err != nil || o.At != at || o.Params["dt"] != value || len(o.Params) != 1 || !o.Strict {
 				t.Errorf("%s has the options %+v: %v", by, o, err)
 			}
@@ -78,7 +82,7 @@ func TestParentsHaveAFormAndKeepTheirSchedules(t *testing.T) {
 	u.post("/job/schedule/install", u.formOf("a.json", "at", d.at, "zone", "UTC")).want(303)
 	u.post("/job/schedule/install", u.formOf("b.json", "at", "", "after", "a.json")).want(303)
 	apiUserOf(t, u).call("POST /schedules/a.json/remove", "", 400, "would never run again")
-	if _, err := u.client.InstallSchedule(t.Context(), path, client.ScheduleOptions{At: d.at}); err == nil || !strings.Contains(err.Error(), "b.json") {
+	if _, err := schedules.Install(t.Context(), u.client, path, schedules.Options{At: d.at}); err == nil || !strings.Contains(err.Error(), "b.json") {
 		t.Errorf("the move of a parent to cron gets %v", err)
 	}
 }
@@ -86,18 +90,18 @@ func TestParentsHaveAFormAndKeepTheirSchedules(t *testing.T) {
 func TestRetireEndsEachKindOfSchedule(t *testing.T) {
 	u, d := newTestTeam(t, withPrivateCrontab(t)).editor, newDayTables(t)
 	u.writeJob("written.json", d.job(d.daily(), "orders", "mart", ""))
-	for by, zone := range map[client.Scheduler]string{client.Cron: "", client.Server: "UTC"} {
+	for by, zone := range map[schedules.Scheduler]string{schedules.Cron: "", schedules.Server: "UTC"} {
 		path := u.writeJob(string(by)+".json", d.jobWithoutValue("orders", "stage"))
-		o := client.ScheduleOptions{Scheduler: by, At: d.at, Zone: zone, Params: map[string]string{"dt": "${today}"}}
-		_, err := u.client.InstallSchedule(t.Context(), path, o)
+		o := schedules.Options{Scheduler: by, At: d.at, Zone: zone, Params: map[string]string{"dt": "${today}"}}
+		_, err := schedules.Install(t.Context(), u.client, path, o)
 		failOn(t, err)
-		j, err := u.client.Load(path, client.LoadOptions{Params: map[string]string{"dt": string(by)}})
+		j, err := jobload.Load(u.client, path, jobload.Options{Params: map[string]string{"dt": string(by)}})
 		failOn(t, err)
-		run, err := u.client.Start(t.Context(), j, client.StartOptions{})
+		run, err := start.Job(t.Context(), u.client, j, start.Options{})
 		failOn(t, err)
-		_, err = run.Wait(t.Context(), client.WaitOptions{})
+		_, err = run.Wait(t.Context(), runhandle.WaitOptions{})
 		failOn(t, err)
-		_, err = u.client.Retire(t.Context(), client.RetireOptions{Name: j.Name, Remove: true})
+		_, err = retirement.Retire(t.Context(), u.client, retirement.Options{Name: j.Name, Remove: true})
 		failOn(t, err)
 		u.get("/job/schedule?file="+string(by)+".json").want(200, "no schedule")
 	}

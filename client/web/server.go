@@ -13,6 +13,7 @@ import (
 	"sync"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/support/secretmask"
 	"github.com/weft-hadoop/weft/internal/ui/page"
@@ -39,7 +40,7 @@ type Options struct {
 // Server is the handler of weft ui. Without Options.Team, serve it on loopback only; see Listen and ListenAt.
 type Server struct {
 	options Options
-	client  *client.Client
+	client  *operation.Env
 	jobs    *os.Root // its name is an absolute path
 	kit     *page.Kit
 	tiles   systems // in English
@@ -47,7 +48,7 @@ type Server struct {
 	mask    *secretmask.Masker // knows the secrets that the client has used
 	keys    *keys
 	team    *teamServer // nil if it serves one person
-	routes  []route
+	routes  []urlRoute
 	mux     *http.ServeMux
 	states  sync.Map // of the areas; see stateOf
 }
@@ -63,7 +64,7 @@ func New(o Options) (*Server, error) {
 		}
 	}
 	var err error
-	if s.client, err = client.New(o.Client); err != nil {
+	if s.client, err = operation.New(o.Client); err != nil {
 		return nil, err
 	}
 	list := append(all.List(all.Needs{Printed: io.Discard}), o.Client.Plugins...)

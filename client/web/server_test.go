@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 )
 
 const testToken = "the-bearer-token-of-the-tests-0123456789"
@@ -28,7 +28,7 @@ func newTestUI(t *testing.T, changes ...func(*Options)) *testUI {
 	t.Helper()
 	home := t.TempDir()
 	o := Options{Jobs: filepath.Join(home, "jobs"), Token: testToken,
-		Client: client.Options{Environ: []string{"HOME=" + home}, StateDir: filepath.Join(home, ".weft"), Program: os.Args[0]}}
+		Client: operation.Options{Environ: []string{"HOME=" + home}, StateDir: filepath.Join(home, ".weft"), Program: os.Args[0]}}
 	if err := os.Mkdir(o.Jobs, 0o700); err != nil {
 		t.Fatal(err)
 	}

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-func staticRoutes() []route {
-	return []route{{"GET /static/{file}", viewers, shows, (*call).static}}
+func staticRoutes() []urlRoute {
+	return []urlRoute{{"GET /static/{file}", viewers, shows, (*call).static}}
 }
 
 const favicon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="-4 -4 32 32"><rect x="-4" y="-4" width="32" height="32" rx="8" fill="#4f48dd"/>` +

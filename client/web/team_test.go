@@ -17,7 +17,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/accounts"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
@@ -41,7 +45,7 @@ func failOn(t *testing.T, err error) {
 func newTestTeam(t *testing.T, changes ...func(*Options)) testTeam {
 	home := t.TempDir()
 	o := Options{Jobs: t.TempDir(), Team: &TeamOptions{URL: "https://127.0.0.1"},
-		Client: client.Options{Environ: []string{"HOME=" + home}, StateDir: filepath.Join(home, ".weft"), Program: os.Args[0]}}
+		Client: operation.Options{Environ: []string{"HOME=" + home}, StateDir: filepath.Join(home, ".weft"), Program: os.Args[0]}}
 	for _, change := range changes {
 		change(&o)
 	}
@@ -139,7 +143,7 @@ func TestEachRouteWithEachRole(t *testing.T) {
 	stranger.post(loginPath, url.Values{"name": {teamPassword}, "password": {"x"}}).want(401)
 	stranger.post(loginPath, url.Values{"name": {strings.Repeat("x", maxLoginBytes)}}).want(400)
 	people.editor.get("/audit?q=log").want(200, "failed-login", "logout").lacks(teamPassword)
-	if err := stranger.addRoutes([]route{{pattern: "GET /new"}}); err == nil {
+	if err := stranger.addRoutes([]urlRoute{{pattern: "GET /new"}}); err == nil {
 		t.Error("a route without a role registers")
 	}
 	if _, err := New(stranger.options); err == nil {
@@ -380,11 +384,11 @@ func TestEditedJobDoesNotAppendItsDayAgain(t *testing.T) {
 // runFromShell runs a job file for a planned time, without the scheduler.
 func (u *testUI) runFromShell(path string, planned time.Time) {
 	u.t.Helper()
-	j, err := u.client.Load(path, client.LoadOptions{Now: planned})
+	j, err := jobload.Load(u.client, path, jobload.Options{Now: planned})
 	failOn(u.t, err)
-	run, err := u.client.Start(u.t.Context(), j, client.StartOptions{})
+	run, err := start.Job(u.t.Context(), u.client, j, start.Options{})
 	failOn(u.t, err)
-	_, err = run.Wait(u.t.Context(), client.WaitOptions{})
+	_, err = run.Wait(u.t.Context(), runhandle.WaitOptions{})
 	failOn(u.t, err)
 }
 
@@ -443,11 +447,11 @@ func TestBackFillKeepsNewerVersionsOfRows(t *testing.T) {
 	backFill(first, scheduler.Succeeded, scheduler.Failed)
 	editor.get("/job?file=a.json").want(200, "has written newer values")
 
-	refused, err := editor.client.Find(t.Context(), "a.json-at-"+first.Format("20060102"), client.FindOptions{})
+	refused, err := runhandle.Find(t.Context(), editor.client, "a.json-at-"+first.Format("20060102"), runhandle.FindOptions{})
 	failOn(t, err)
-	resumed, err := refused.Resume(t.Context(), client.ResumeOptions{AllowOlder: true})
+	resumed, err := start.Resume(t.Context(), refused, start.ResumeOptions{AllowOlder: true})
 	failOn(t, err)
-	_, err = resumed.Wait(t.Context(), client.WaitOptions{})
+	_, err = resumed.Wait(t.Context(), runhandle.WaitOptions{})
 	failOn(t, err)
 	backFill(last, scheduler.Failed, scheduler.Succeeded)
 }
@@ -495,18 +499,18 @@ func TestInstalledFixedDateIsAppendedOnce(t *testing.T) {
 		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:%[1]s/to.db", "table": "days", "create": "missing"}}}]}}`, dir))
 	params := map[string]string{"dt": "20200101"}
 	for _, want := range []bool{false, true} {
-		o := client.LoadOptions{Params: params, Now: time.Now().AddDate(0, 0, 7)}
+		o := jobload.Options{Params: params, Now: time.Now().AddDate(0, 0, 7)}
 		path := filepath.Join(editor.jobs.Name(), "fixed.json")
-		earlier, err := editor.client.FindEarlierAppend(t.Context(), path, o, "next", client.Local)
+		earlier, err := start.FindEarlierAppend(t.Context(), editor.client, path, o, "next", operation.Local)
 		if err != nil || earlier != nil != want {
 			t.Fatalf("the earlier append is %v, want one: %v; %v", earlier, want, err)
 		}
 		if !want {
-			j, err := editor.client.Load(path, o)
+			j, err := jobload.Load(editor.client, path, o)
 			failOn(t, err)
-			run, err := editor.client.Start(t.Context(), j, client.StartOptions{})
+			run, err := start.Job(t.Context(), editor.client, j, start.Options{})
 			failOn(t, err)
-			_, err = run.Wait(t.Context(), client.WaitOptions{})
+			_, err = run.Wait(t.Context(), runhandle.WaitOptions{})
 			failOn(t, err)
 		}
 	}
@@ -518,7 +522,7 @@ func TestParameterOfAScheduleFollowsItsPlannedTime(t *testing.T) {
 	path := editor.writeJob("days.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"reader": {"name": "csv", "parameter": {"path": [%q], "infer": true}},
 		"writer": {"name": "txtfile", "parameter": {"path": "%s/dt=${dt}", "fileFormat": "csv"}}}]}}`, editor.writeJob("in.csv", "a,b\nfirst,1\n"), lake))
 	planned := time.Now().UTC().Add(-12 * time.Hour)
-	_, err := editor.client.InstallSchedule(t.Context(), path, client.ScheduleOptions{Scheduler: client.Server, At: planned.Format("4 15 * * *"), Zone: "UTC",
+	_, err := schedules.Install(t.Context(), editor.client, path, schedules.Options{Scheduler: schedules.Server, At: planned.Format("4 15 * * *"), Zone: "UTC",
 		Params: map[string]string{"dt": "${yesterday}"}})
 	failOn(t, err)
 	operator.await("/job?file=days.json", "run-now", "start-back-fill")

@@ -34,7 +34,7 @@ func (c *call) subject() string {
 }
 
 // withAudit calls the handler of a route only after the audit log has the request.
-func (c *call) withAudit(r route) error {
+func (c *call) withAudit(r urlRoute) error {
 	var err error
 	isRequest := false
 	switch {

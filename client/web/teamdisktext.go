@@ -10,10 +10,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/weft-hadoop/weft/client/internal/connections"
 	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team/accounts"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
-	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/ui/page"
 )
@@ -120,7 +120,7 @@ func (s *Server) followDiskText(ctx context.Context, j *scheduler.Job, last disk
 // replaceOutdated replaces the followers whose job differs from their file. Without hasChanged, only the time of the file
 // tells whether it is newer than a run.
 func (c *call) replaceOutdated(saved listedFile, hasChanged bool) error {
-	if saved.JobSummary == nil {
+	if saved.Summary == nil {
 		return errors.New("the file is gone, or is no job any more")
 	}
 	turn := stateOf[replacements](c.Server)
@@ -140,7 +140,7 @@ func (c *call) replaceOutdated(saved listedFile, hasChanged bool) error {
 	if err != nil {
 		return err
 	}
-	if err := c.client.ReloadConnections(); err != nil { // the same commit may have added one
+	if err := connections.Reload(c.client); err != nil { // the same commit may have added one
 		c.team.OnProblem(err)
 	}
 	var outdated []follower
@@ -149,7 +149,7 @@ func (c *call) replaceOutdated(saved listedFile, hasChanged bool) error {
 		switch {
 		case err != nil:
 			return err
-		case start.HasSameText(f.spec, (*job.Spec)(j.Spec())):
+		case start.HasSameText(f.spec, j.Spec.Masked()):
 		case !f.hasAllParams:
 			return fmt.Errorf("the server does not know all variables of run %s", f.ID)
 		default:

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
@@ -204,7 +204,7 @@ func foldersOf(jobs []*homeJob) []string {
 }
 
 // schedulerProblem says why some schedules cannot run. Who may not read the message gets the names of the refused files.
-func (c *call) schedulerProblem(jobs []*homeJob) *client.Error {
+func (c *call) schedulerProblem(jobs []*homeJob) *apierror.Error {
 	problem := c.problemOf(c.team.dispatcher.Problem())
 	var refused []string
 	for _, j := range jobs {
@@ -215,7 +215,7 @@ func (c *call) schedulerProblem(jobs []*homeJob) *client.Error {
 	if problem == nil || problem.Code != errcode.Unclassed || len(refused) == 0 {
 		return problem
 	}
-	named := &client.Error{Message: c.text("named.faults", strings.Join(refused, ", ")), IsTranslated: true}
+	named := &apierror.Error{Message: c.text("named.faults", strings.Join(refused, ", ")), IsTranslated: true}
 	if c.seesValues() {
 		named.Notes = []string{c.text("problem.original"), problem.Message}
 	} else {
@@ -250,7 +250,7 @@ func (c *call) teamHome() error {
 		Found    int
 		Files    string
 		CanAct   bool
-		Problem  *client.Error
+		Problem  *apierror.Error
 		Tiles    []homeTile
 		Days     []time.Time
 		Sections []*homeSection

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 )
 
@@ -238,7 +238,7 @@ func TestDataXJobGetsAReceiver(t *testing.T) {
 	u := newTestTeam(t).editor
 	path := u.writeJob("a.json", `{"job": {"content": [{"writer": {"name": "streamwriter", "parameter": {}},
 		"reader": {"name": "streamreader", "parameter": {"sliceRecordCount": 1, "column": [{"type": "string", "value": "${dt}"}]}}}]}}`)
-	_, err := u.client.InstallSchedule(t.Context(), path, client.ScheduleOptions{Scheduler: client.Server, At: "0 2 29 2 *", Zone: "UTC",
+	_, err := schedules.Install(t.Context(), u.client, path, schedules.Options{Scheduler: schedules.Server, At: "0 2 29 2 *", Zone: "UTC",
 		Params: map[string]string{"dt": "${yesterday}"}})
 	failOn(t, err)
 	u.await("/job?file=a.json", "Nobody is told", `id="add-receiver"`)

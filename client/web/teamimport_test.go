@@ -8,7 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 )
 
@@ -106,11 +108,11 @@ func TestWindowThatOverlapsLoadedOnesIsRefused(t *testing.T) {
 	d.exec("CREATE TABLE shard AS SELECT * FROM orders")
 	earlier := u.writeJob("earlier.json", d.windowJob("", "orders", "stage"))
 	for back := 3; back >= 1; back-- { // a server that has lost its state has loaded these windows
-		j, err := u.client.Load(earlier, client.LoadOptions{PreviousStart: d.start(back + 1), Now: d.start(back)})
+		j, err := jobload.Load(u.client, earlier, jobload.Options{PreviousStart: d.start(back + 1), Now: d.start(back)})
 		failOn(t, err)
-		run, err := u.client.Start(t.Context(), j, client.StartOptions{RunID: fmt.Sprint("day", back), LogicalDate: d.start(back).Format(time.RFC3339)})
+		run, err := start.Job(t.Context(), u.client, j, start.Options{RunID: fmt.Sprint("day", back), LogicalDate: d.start(back).Format(time.RFC3339)})
 		failOn(t, err)
-		_, err = run.Wait(t.Context(), client.WaitOptions{})
+		_, err = run.Wait(t.Context(), runhandle.WaitOptions{})
 		failOn(t, err)
 	}
 	u.writeJob("a.json", d.windowJob(d.since(4), "orders", "stage"))

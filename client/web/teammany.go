@@ -8,14 +8,17 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 )
 
 // manyJobsRoutes act on the jobs that the user has chosen on the first page of a team.
-func manyJobsRoutes() []route {
-	return []route{
+func manyJobsRoutes() []urlRoute {
+	return []urlRoute{
 		{"POST /jobs/pause", operators, starts, (*call).pauseJobs},
 		{"POST /jobs/continue", operators, starts, (*call).continueJobs},
 		{"POST /jobs/run-again", operators, starts, (*call).runJobsAgain},
@@ -207,11 +210,11 @@ func (c *call) runAgain(j *homeJob) (jobAnswer, error) {
 	if slices.ContainsFunc(j.runs, isActive) {
 		return c.leftAlone("many.isActive"), nil
 	}
-	loaded, err := c.client.Load(filepath.Join(c.jobs.Name(), j.File), c.loadOptionsFor(j.File, nil))
+	loaded, err := jobload.Load(c.client, filepath.Join(c.jobs.Name(), j.File), c.loadOptionsFor(j.File, nil))
 	if err != nil {
 		return jobAnswer{}, err
 	}
-	on := client.Local
+	on := operation.Local
 	if j.Schedule != nil && j.Schedule.Submit {
 		on = c.client.Cluster()
 	} else if j.Schedule == nil && j.Lead != nil {
@@ -227,12 +230,12 @@ func (c *call) runAgain(j *homeJob) (jobAnswer, error) {
 			return c.leftAlone("many.isActive"), nil
 		}
 		defer release()
-		_, err = c.start(j.File, loaded, client.StartOptions{Backend: on})
+		_, err = c.start(j.File, loaded, start.Options{Backend: on})
 		return c.done("many.started"), err
 	case !j.isIn("failed") || j.Lead.key.id == "":
 		return c.leftAlone("many.mayAppend"), nil
 	}
-	run, err := c.client.Find(c.ctx, j.Lead.key.id, client.FindOptions{Backend: j.Lead.key.on})
+	run, err := runhandle.Find(c.ctx, c.client, j.Lead.key.id, runhandle.FindOptions{Backend: j.Lead.key.on})
 	if err == nil {
 		_, err = c.continueWithRepair(run)
 	}

@@ -15,8 +15,8 @@ const (
 	metricsPath = "/metrics"
 )
 
-func monitorRoutes() []route {
-	return []route{{"GET " + metricsPath, viewers, shows, (*call).metrics}}
+func monitorRoutes() []urlRoute {
+	return []urlRoute{{"GET " + metricsPath, viewers, shows, (*call).metrics}}
 }
 
 // health says whether the scheduler works. It needs no login, so it gives no cause.

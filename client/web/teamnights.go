@@ -6,8 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // This file finds the state of each job of a team, and of its last days. It reads only lists that the server has in memory.
@@ -123,14 +124,14 @@ func (c *call) knownJobs(files listed[listedFile]) (jobs []*homeJob) {
 	for _, j := range c.team.dispatcher.Jobs() {
 		f := byName[j.File]
 		delete(byName, j.File)
-		isGone := f.JobSummary == nil && files.ready
+		isGone := f.Summary == nil && files.ready
 		if isGone { // the list of files may be older than this job
 			f = c.listFile(j.File, listedFile{})
 		}
-		if f.JobSummary == nil && (j.Schedule != nil || c.outdatedText(j.File) != "") {
-			f = listedFile{JobSummary: &client.JobSummary{Name: j.File, MayAppend: true}, File: j.File}
+		if f.Summary == nil && (j.Schedule != nil || c.outdatedText(j.File) != "") {
+			f = listedFile{Summary: &jobload.Summary{Name: j.File, MayAppend: true}, File: j.File}
 		}
-		if f.JobSummary != nil {
+		if f.Summary != nil {
 			jobs = append(jobs, &homeJob{Job: j, file: f, isGone: isGone && f.Digest == "", Name: f.Name})
 		}
 	}
@@ -173,15 +174,15 @@ func (c *call) addRuns(j *homeJob, listed []listedRun, isWatched map[string]bool
 		if r.Kind == scheduler.Follower && !r.State.IsFinal() {
 			run.At = j.in(now, zone)
 		}
-		if l := byID[r.ID]; l != nil && l.IsCounted && l.State == client.Succeeded && r.State == scheduler.Succeeded {
-			run.tally = l.tally() // earlier releases have stored no count, or one with the unchanged rows
+		if l := byID[r.ID]; l != nil && l.IsCounted && l.State == job.StateSucceeded && r.State == scheduler.Succeeded {
+			run.tally = l.tally() // the result of the run is more exact than the scheduler's count, which may be missing
 			run.Look = strings.ToLower(string(l.Look()))
 		}
 		j.runs = append(j.runs, run)
 	}
 	for _, r := range listed {
 		isOwn := isWatched[r.RunID] || scheduler.IsPlannedID(r.RunID)
-		if isOwn || r.State == client.Failed && j.hasSucceededSince(r.Started, zone) {
+		if isOwn || r.State == job.StateFailed && j.hasSucceededSince(r.Started, zone) {
 			continue
 		}
 		run := homeRun{Look: "running", At: j.in(r.Started, zone), key: r.key(), tally: r.tally(), lasts: true}

@@ -8,8 +8,8 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 )
 
-func passwordRoutes() []route {
-	return []route{
+func passwordRoutes() []urlRoute {
+	return []urlRoute{
 		{"GET /password", viewers, shows, func(c *call) error { return c.passwordPage(http.StatusOK, "") }},
 		{"POST /password", viewers, edits, (*call).changePassword},
 	}

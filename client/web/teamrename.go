@@ -7,15 +7,21 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/dispatch"
 	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // jobFileRoutes rename and delete the jobs of a team.
-func jobFileRoutes() []route {
-	return []route{
+func jobFileRoutes() []urlRoute {
+	return []urlRoute{
 		{"POST /job/rename", editors, edits | starts, (*call).renameJob},
 		{"POST /job/delete", editors, edits | starts, (*call).deleteJob},
 	}
@@ -31,35 +37,35 @@ func (c *call) unusedJob() (job listedFile, text []byte, _ error) {
 	if err != nil {
 		return job, nil, err
 	}
-	installed, err := c.client.InstalledSchedule(c.ctx, filepath.Join(c.jobs.Name(), file))
+	installed, err := schedules.Installed(c.ctx, c.client, filepath.Join(c.jobs.Name(), file))
 	if err != nil {
 		return job, nil, err
 	}
-	if installed != nil && installed.Scheduler != client.Server {
+	if installed != nil && installed.Scheduler != schedules.Server {
 		return job, nil, c.refusal(http.StatusConflict, "rename.elsewhere", "rename.elsewhereHint", string(installed.Scheduler))
 	}
-	active, err := c.client.List(c.ctx, client.ListOptions{Backend: client.Local})
+	active, err := runhandle.List(c.ctx, c.client, runhandle.ListOptions{Backend: operation.Local})
 	if err != nil {
 		return job, nil, err
 	}
 	listed, _ := c.allRuns() // a cluster that is down must not keep a job from being deleted
 	for _, r := range job.ownRuns(listed) {
-		if client.Backend(r.Backend).IsCluster() && !r.State.Final() {
+		if operation.Backend(r.Backend).IsCluster() && !r.State.Final() {
 			active = append(active, r.Summary)
 		}
 	}
-	if slices.ContainsFunc(active, func(r client.Summary) bool { return c.mayBeRunOf(job, r) }) {
+	if slices.ContainsFunc(active, func(r backend.Summary) bool { return c.mayBeRunOf(job, r) }) {
 		return job, nil, c.explainRefusal(dispatch.ErrInUse)
 	}
 	return job, text, nil
 }
 
 // mayBeRunOf asks the folder of a run, because the lists of the pages may be older than that run.
-func (c *call) mayBeRunOf(job listedFile, r client.Summary) bool {
+func (c *call) mayBeRunOf(file listedFile, r backend.Summary) bool {
 	run := listedRun{Summary: r}
 	// Without its folder a run goes by its name.
-	_ = c.client.VisitSpecs(c.ctx, client.Backend(r.Backend), []string{r.RunID}, func(_ int, spec *client.Spec) { run.identity = identityOf(spec) })
-	return len(job.ownRuns([]listedRun{run})) > 0
+	_ = runhandle.VisitSpecs(c.ctx, c.client, operation.Backend(r.Backend), []string{r.RunID}, func(_ int, spec *job.Spec) { run.identity = identityOf(spec) })
+	return len(file.ownRuns([]listedRun{run})) > 0
 }
 
 // explainRefusal translates a refusal of the dispatcher.
@@ -113,15 +119,15 @@ func (c *call) keepName(file, to string, text []byte) error {
 	if writtenName(string(text)) != "" || defaultName(to) == name {
 		return nil
 	}
-	draft, shown, err := c.client.OpenDraft(file, text)
+	edited, shown, err := draft.Open(c.client, file, text)
 	if err != nil {
 		return err
 	}
 	named, err := withName(shown.String(), name)
-	if err != nil || writtenName(named) != client.Literal(name) {
+	if err != nil || writtenName(named) != jobtext.Literal(name) {
 		return c.refusal(http.StatusBadRequest, "rename.noName", "rename.noNameHint", name)
 	}
-	return c.saveDraft(draft, file, draft.Read(named))
+	return c.saveDraft(edited, file, edited.Read(named))
 }
 
 func (c *call) deleteJob() error {

@@ -4,15 +4,18 @@ import (
 	"context"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/route"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
 )
 
 // runKey names a run. The key of a run that has ended changes if it is resumed.
 type runKey struct {
 	id string
-	on client.Backend
+	on operation.Backend
 	// ended is 0 for an active run.
 	ended int64
 }
@@ -80,7 +83,7 @@ func (s *Server) reportsOf(state *runReports, wanted []runKey) map[runKey]runRep
 		}
 		return reports
 	}
-	all, _ := fromBoth(s, &state.local, &state.cluster, func(ctx context.Context, on client.Backend) ([]runReport, error) {
+	all, _ := fromBoth(s, &state.local, &state.cluster, func(ctx context.Context, on operation.Backend) ([]runReport, error) {
 		known := byKey(state.local.items(), state.cluster.items())
 		list := make([]runReport, len(wanted))
 		return list, parallel.Each(ctx, concurrentReports, wanted, func(ctx context.Context, i int, key runKey) error {
@@ -102,12 +105,12 @@ func (s *Server) reportsOf(state *runReports, wanted []runKey) map[runKey]runRep
 func (s *Server) readReport(ctx context.Context, key runKey) runReport {
 	ctx, cancel := context.WithTimeout(ctx, reportDeadline)
 	defer cancel()
-	run, err := s.client.Find(ctx, key.id, client.FindOptions{Backend: key.on})
-	var status *client.Status
+	run, err := runhandle.Find(ctx, s.client, key.id, runhandle.FindOptions{Backend: key.on})
+	var status *backend.Status
 	if err == nil {
 		status, err = run.Status(ctx)
 	}
-	if err != nil && key.ended != 0 && s.problemOf(err).Retry != client.RetryMayHelp {
+	if err != nil && key.ended != 0 && s.problemOf(err).Retry != job.RetryMayHelp {
 		return runReport{key: key}
 	}
 	if err != nil {
@@ -117,7 +120,7 @@ func (s *Server) readReport(ctx context.Context, key runKey) runReport {
 	if status.Result != nil {
 		report.outcome, report.dirty = backend.OutcomeOf(status.Result), status.Result.RowsDirty
 	}
-	hasFailed := status.Result != nil && status.Result.State == client.Failed
+	hasFailed := status.Result != nil && status.Result.State == job.StateFailed
 	if !hasFailed && (status.Result != nil || status.Rounds == nil) {
 		return report
 	}
@@ -125,7 +128,7 @@ func (s *Server) readReport(ctx context.Context, key runKey) runReport {
 	if err != nil {
 		return runReport{}
 	}
-	from, to := spec.Endpoints()
+	from, to := route.Endpoints(spec)
 	if hasFailed {
 		report.cause = new(causeOfResult(status.Result, from, to))
 	}
@@ -141,7 +144,7 @@ func (s *Server) readReport(ctx context.Context, key runKey) runReport {
 		if status.Stream == nil {
 			f.usualLag += time.Duration(last.DurationMillis) * time.Millisecond
 		}
-		if last.State == client.Failed {
+		if last.State == job.StateFailed {
 			report.cause = new(causeOfRound(last, from, to))
 		}
 	}

@@ -7,7 +7,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 	"github.com/weft-hadoop/weft/client/internal/team/dispatch"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
@@ -18,7 +21,7 @@ import (
 // Pages and API start, resume and kill runs only through this file. So the scheduler of a team knows each of these runs.
 
 // start starts a run that outlives the server. file is empty for a job that is not saved.
-func (c *call) start(file string, j *client.Job, o client.StartOptions) (*client.Run, error) {
+func (c *call) start(file string, j *jobload.Job, o start.Options) (*runhandle.Run, error) {
 	o.Detach = true
 	o.By = c.user.Name
 	if c.team == nil {
@@ -30,7 +33,7 @@ func (c *call) start(file string, j *client.Job, o client.StartOptions) (*client
 	if c.belongsToSchedule(file, j) {
 		return nil, c.refusal(http.StatusConflict, "planned.ownsDays", "planned.ownsDaysHint")
 	}
-	return c.launchWatched(file, job.ID(o.RunID), j.Spec(), func(ctx context.Context) (*client.Run, error) { return c.startListed(ctx, j, o) })
+	return c.launchWatched(file, job.ID(o.RunID), j.Spec.Masked(), func(ctx context.Context) (*runhandle.Run, error) { return c.startListed(ctx, j, o) })
 }
 
 // refuseIfRunsElsewhere refuses to start, continue or back-fill a job that another tool still runs.
@@ -43,18 +46,18 @@ func (c *call) refuseIfRunsElsewhere(j *scheduler.Job) error {
 
 // belongsToSchedule reports whether a run with an id of its own would load a day that the server's schedule loads too.
 // That also holds if the request gives each date a value. A sync may do it, because it leaves the same rows.
-func (s *Server) belongsToSchedule(file string, j *client.Job) bool {
-	if s.team == nil || (*job.Spec)(j.Spec()).OnlySyncs() {
+func (s *Server) belongsToSchedule(file string, j *jobload.Job) bool {
+	if s.team == nil || j.Spec.OnlySyncs() {
 		return false
 	}
 	planned := s.team.dispatcher.Job(filepath.Clean(file))
-	return planned.Schedule != nil && (j.UsesClock() || !planned.IgnoresDate)
+	return planned.Schedule != nil && (j.UsesClock || !planned.IgnoresDate)
 }
 
-func (c *call) resume(run *client.Run, o client.ResumeOptions) (*client.Run, error) {
+func (c *call) resume(run *runhandle.Run, o start.ResumeOptions) (*runhandle.Run, error) {
 	o.Detach = true
 	if c.team == nil {
-		return run.Resume(c.ctx, o)
+		return start.Resume(c.ctx, run, o)
 	}
 	spec, err := run.Spec(c.ctx)
 	if err != nil {
@@ -66,19 +69,19 @@ func (c *call) resume(run *client.Run, o client.ResumeOptions) (*client.Run, err
 	} else if err := c.need(editors); err != nil {
 		return nil, err
 	}
-	return c.launchWatched(file, run.ID, spec, func(ctx context.Context) (*client.Run, error) { return run.Resume(ctx, o) })
+	return c.launchWatched(file, run.ID, spec, func(ctx context.Context) (*runhandle.Run, error) { return start.Resume(ctx, run, o) })
 }
 
 // launchWatched calls launch within the limits of the team, and lets the scheduler watch the run.
-func (c *call) launchWatched(file, id string, spec *client.Spec, launch func(context.Context) (*client.Run, error)) (*client.Run, error) {
+func (c *call) launchWatched(file, id string, spec *job.Spec, launch func(context.Context) (*runhandle.Run, error)) (*runhandle.Run, error) {
 	file = filepath.Clean(cmp.Or(file, spec.Name))
 	connections := dispatch.ConnectionsOf(spec)
 	kind := scheduler.Follower
-	if !(*job.Spec)(spec).Repeats() {
+	if !spec.Repeats() {
 		kind = scheduler.Manual
 		release, err := c.team.dispatcher.Reserve(file, id, connections)
 		if err != nil {
-			return nil, &statusError{http.StatusTooManyRequests, &client.Error{Code: errcode.Running, ExitCode: errcode.ExitTemporary,
+			return nil, &statusError{http.StatusTooManyRequests, &apierror.Error{Code: errcode.Running, ExitCode: errcode.ExitTemporary,
 				Message: c.text("team.full", c.inWords(err)), Hint: c.text("team.fullHint")}}
 		}
 		defer release()
@@ -98,7 +101,7 @@ func (c *call) launchWatched(file, id string, spec *client.Spec, launch func(con
 }
 
 // kill also keeps the scheduler from starting the run again.
-func (c *call) kill(ctx context.Context, run *client.Run, reason string) (*client.Result, error) {
+func (c *call) kill(ctx context.Context, run *runhandle.Run, reason string) (*job.Result, error) {
 	if c.team == nil {
 		return run.Kill(ctx, reason)
 	}
@@ -114,8 +117,8 @@ func (c *call) kill(ctx context.Context, run *client.Run, reason string) (*clien
 
 // loadOptionsFor returns the options for the text of a job file. With those of its schedule, a person's run has the same
 // variables and the same ${today} as a scheduled one.
-func (s *Server) loadOptionsFor(file string, text []byte) client.LoadOptions {
-	o := client.LoadOptions{Text: text}
+func (s *Server) loadOptionsFor(file string, text []byte) jobload.Options {
+	o := jobload.Options{Text: text}
 	if s.team != nil {
 		if schedule := s.team.dispatcher.Job(filepath.Clean(file)).Schedule; schedule != nil {
 			o.Params, o.Dialect, o.Now = schedule.Params, schedule.Dialect, schedule.In(time.Now())
@@ -127,15 +130,15 @@ func (s *Server) loadOptionsFor(file string, text []byte) client.LoadOptions {
 // withScheduledParams completes the summary of a job whose variables get their values from its schedule.
 func (s *Server) withScheduledParams(f listedFile) listedFile {
 	o := s.loadOptionsFor(f.File, nil)
-	if f.JobSummary == nil || !f.NeedsParams || len(o.Params) == 0 {
+	if f.Summary == nil || !f.NeedsParams || len(o.Params) == 0 {
 		return f
 	}
-	j, err := s.client.Load(filepath.Join(s.jobs.Name(), f.File), o)
+	j, err := jobload.Load(s.client, filepath.Join(s.jobs.Name(), f.File), o)
 	if err != nil { // the summary says what is missing
 		return f
 	}
-	loaded := s.client.SummaryOf(j)
+	loaded := jobload.SummaryOf(s.client, j)
 	loaded.Source, loaded.Target, loaded.MayAppend = f.Source, f.Target, true
-	f.JobSummary = loaded
+	f.Summary = &loaded
 	return f
 }

@@ -15,8 +15,8 @@ import (
 )
 
 // teamRoutes exist only on the server of a team.
-func teamRoutes() []route {
-	return []route{
+func teamRoutes() []urlRoute {
+	return []urlRoute{
 		{"POST /logout", viewers, shows, (*call).logout},
 		{"GET /audit", editors, shows, (*call).auditPage},
 		{"GET /job/versions", editors, shows, (*call).versionsPage},

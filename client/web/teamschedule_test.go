@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 )
 
@@ -76,7 +77,7 @@ func TestScheduleFollowsItsJobFile(t *testing.T) {
 	u.get("/job?file=a.json").want(200, "run-now", "start-back-fill", "set-schedule")
 	api.call("PUT /schedules/a.json", `{"at": "@daily", "zone": "UTC"}`, 400, "has its own schedule")
 	api.call("POST /schedules/a.json/remove", "", 400, "has its own schedule")
-	if _, err := u.client.BeginScheduled(t.Context(), path); err == nil {
+	if _, err := schedules.Begin(t.Context(), u.client, path); err == nil {
 		t.Error("an earlier entry of cron still starts the job")
 	}
 

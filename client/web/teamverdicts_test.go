@@ -7,8 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 func countRows(t *testing.T, file, query string) (n int) {
@@ -21,13 +24,13 @@ func countRows(t *testing.T, file, query string) (n int) {
 }
 
 // runAsAirflow starts a job file with the options of the operator of Airflow.
-func (u *testUI) runAsAirflow(path, id string, planned time.Time) *client.Result {
+func (u *testUI) runAsAirflow(path, id string, planned time.Time) *job.Result {
 	u.t.Helper()
-	j, err := u.client.Load(path, client.LoadOptions{PlannedTime: planned})
+	j, err := jobload.Load(u.client, path, jobload.Options{PlannedTime: planned})
 	failOn(u.t, err)
-	run, err := u.client.Start(u.t.Context(), j, client.StartOptions{RunID: id, LogicalDate: planned.Format(time.RFC3339), Again: "0.0", AcceptChanged: true})
+	run, err := start.Job(u.t.Context(), u.client, j, start.Options{RunID: id, LogicalDate: planned.Format(time.RFC3339), Again: "0.0", AcceptChanged: true})
 	failOn(u.t, err)
-	result, err := run.Wait(u.t.Context(), client.WaitOptions{})
+	result, err := run.Wait(u.t.Context(), runhandle.WaitOptions{})
 	failOn(u.t, err)
 	return result
 }
@@ -79,7 +82,7 @@ func TestTeamGetsTheVerdictsOfAirflow(t *testing.T) {
 			editor.awaitRuns("team.json", tt.want...)
 
 			for _, day := range days {
-				run, err := editor.client.Find(t.Context(), "team.json-at-"+day.Format("20060102"), client.FindOptions{})
+				run, err := runhandle.Find(t.Context(), editor.client, "team.json-at-"+day.Format("20060102"), runhandle.FindOptions{})
 				failOn(t, err)
 				status, err := run.Status(t.Context())
 				failOn(t, err)

@@ -11,19 +11,23 @@ import (
 
 	"github.com/aymanbagabas/go-udiff"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 	"github.com/weft-hadoop/weft/client/internal/team/versions"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // saveDraft writes a job file, and replaces its follower.
-func (c *call) saveDraft(d *client.Draft, file string, text *client.JobText) error {
+func (c *call) saveDraft(d *draft.Draft, file string, text *jobtext.Text) error {
 	return c.saveAndReplace(d, file, text, func() error { return c.writeDraft(d, file, text) })
 }
 
 // writeDraft writes a job file. A team keeps its old text and its new one.
-func (c *call) writeDraft(d *client.Draft, file string, text *client.JobText) error {
+func (c *call) writeDraft(d *draft.Draft, file string, text *jobtext.Text) error {
 	return c.saveWithUploads(d, file, text, func() error {
 		isNew := d.File() != file
 		switch {
@@ -34,13 +38,13 @@ func (c *call) writeDraft(d *client.Draft, file string, text *client.JobText) er
 		}
 		err := d.Save(c.jobs, file, text)
 		if err == nil && isNew {
-			_ = c.client.MarkNewJob(filepath.Join(c.jobs.Name(), file)) // a state folder that cannot be written gets no runs either
+			_ = jobload.MarkNew(c.client, filepath.Join(c.jobs.Name(), file)) // a state folder that cannot be written gets no runs either
 		}
 		return err
 	})
 }
 
-func (c *call) saveVersion(d *client.Draft, file string, text *client.JobText) error {
+func (c *call) saveVersion(d *draft.Draft, file string, text *jobtext.Text) error {
 	if err := c.record(audit.Save, file); err != nil {
 		return err
 	}
@@ -103,7 +107,7 @@ func (c *call) withoutSecrets(file string, content []byte) string {
 	if len(content) == 0 || len(content) > maxDraftSize {
 		return ""
 	}
-	_, text, err := c.client.OpenDraft(file, content)
+	_, text, err := draft.Open(c.client, file, content)
 	if err != nil {
 		return ""
 	}
@@ -133,7 +137,7 @@ func (c *call) restoreVersion() error {
 	if version.Number == 0 {
 		return c.refusal(http.StatusNotFound, "versions.unknown", "")
 	}
-	draft, _, err := c.client.OpenDraft(file, current)
+	edited, _, err := draft.Open(c.client, file, current)
 	if err != nil {
 		return err
 	}
@@ -141,7 +145,7 @@ func (c *call) restoreVersion() error {
 	if err != nil {
 		return err
 	}
-	if err := c.saveDraft(draft, file, draft.Read(text)); err != nil {
+	if err := c.saveDraft(edited, file, edited.Read(text)); err != nil {
 		return err
 	}
 	return c.redirect("/job/versions?file=" + url.QueryEscape(file))
@@ -154,7 +158,7 @@ func (c *call) withPresentNames(file string, earlier, current []byte) (string, e
 	if err != nil {
 		return "", err
 	}
-	nameIn := func(text string) string { return cmp.Or(writtenName(text), client.Literal(defaultName(file))) }
+	nameIn := func(text string) string { return cmp.Or(writtenName(text), jobtext.Literal(defaultName(file))) }
 	text, name := c.team.dispatcher.WithPresentParents(file, string(earlier)), nameIn(string(current))
 	if current == nil || nameIn(text) == name || c.hasLoadedLast(file, earlier, current) {
 		return text, nil
@@ -182,18 +186,18 @@ func (c *call) lastReadableText(file string, text []byte) ([]byte, error) {
 
 // hasLoadedLast reports whether the target of an earlier text was last loaded under its name, and not under the present one.
 func (c *call) hasLoadedLast(file string, earlier, current []byte) bool {
-	old := c.withIdentity(listedFile{JobSummary: c.client.Summarize(file, earlier), File: file})
-	present := c.client.Summarize(file, current)
-	if old.JobSummary == nil || present == nil {
+	old := c.withIdentity(listedFile{Summary: jobload.Summarize(c.client, file, earlier), File: file})
+	present := jobload.Summarize(c.client, file, current)
+	if old.Summary == nil || present == nil {
 		return false
 	}
-	runs, err := c.readIdentifiedRuns(c.ctx, client.Local) // the lists of the pages may be older than the last run
+	runs, err := c.readIdentifiedRuns(c.ctx, operation.Local) // the lists of the pages may be older than the last run
 	there, clusterErr := c.readIdentifiedRuns(c.ctx, c.client.Cluster())
 	if err != nil || clusterErr != nil && c.problemOf(clusterErr).Code != errcode.NoHadoopConf {
 		return false
 	}
 	runs = slices.DeleteFunc(append(runs, there...), func(r listedRun) bool {
-		if r.identity == nil || r.Job != old.Name && r.Job != present.Name || r.State == client.Failed && r.RowsWritten == 0 {
+		if r.identity == nil || r.Job != old.Name && r.Job != present.Name || r.State == job.StateFailed && r.RowsWritten == 0 {
 			return true
 		}
 		return r.identity.Route != old.Route && (old.Route != "" || !old.identity.Has(*r.identity))

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"unicode"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/ui/page"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -43,7 +43,7 @@ func TestEveryTextHasBothLanguages(t *testing.T) {
 func TestEverySettingOfAFormHasAChineseDescription(t *testing.T) {
 	u := newTestUI(t)
 	texts := u.chinese
-	settings := client.JobSettings()
+	settings := jobfile.JobSettings()
 	for _, p := range u.client.Plugins() {
 		settings = slices.Concat(settings, p.Reader, p.Writer)
 	}

@@ -9,7 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
@@ -72,7 +73,7 @@ func (s *Server) mirrorUploads(from, to string) error {
 }
 
 // saveWithUploads calls save, after it has changed a text so that it reads uploads of its own.
-func (c *call) saveWithUploads(d *client.Draft, file string, text *client.JobText, save func() error) error {
+func (c *call) saveWithUploads(d *draft.Draft, file string, text *jobtext.Text, save func() error) error {
 	read := uploadsOf(text.String())
 	ofJob, _, isOfDraft := strings.Cut(read, "-")
 	if _, err := c.jobs.Lstat(filepath.Join(uploadsFolder, read)); read == "" || err != nil || !isOfDraft && d.File() == file {

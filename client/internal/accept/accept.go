@@ -29,21 +29,29 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Question is a refusal or a warning of one table that a person may answer; see client.Question.
+// Question is a refusal or a warning of one table that a person may answer.
 type Question struct {
-	Table    string
-	RunID    string
-	Cause    string
-	IsLocal  bool
-	Answered string
+	// Table is set for a job with many tables.
+	Table string `json:"table,omitempty"`
+	// RunID is the id of the run, of its round or of its table.
+	RunID string `json:"run_id"`
+	// Cause is the message of the refusal.
+	Cause string `json:"cause"`
+	// IsLocal is set after an answer that only the runs with this state folder find.
+	IsLocal bool `json:"only_in_state_folder,omitempty"`
+	// Answered is the name of the answer that a person has given since the run has asked. It is empty for an open question.
+	Answered string `json:"answered,omitempty"`
 	question.Question
 }
 
-// Options answer the questions of a run; see client.AcceptOptions.
+// Options answer the questions of a run.
 type Options struct {
+	// Answer is the name of one of the Answers of a Question.
 	Answer string
-	By     string
-	Seen   string
+	// By names the person. The default is the user of this process.
+	By string
+	// Seen, if not empty, must be the result of Question.Seen. Then the run cannot have asked something else in the meantime.
+	Seen string
 }
 
 // Seen identifies the question with its counts, for Options.
@@ -51,7 +59,7 @@ func (q Question) Seen() string {
 	return q.Kind.About("", q.Kind, q.Subject, q.Count, q.Total, q.Evidence).Evidence
 }
 
-// Selection returns the argument of client.Run.WithTable for exactly the table of the question.
+// Selection returns the argument of [runhandle.Run.WithTable] for exactly the table of the question. A name could be a pattern.
 func (q Question) Selection() string {
 	if q.Table == "" {
 		return ""
@@ -96,7 +104,7 @@ func withTables(ctx context.Context, r *runhandle.Run, do func(openrun.Tables) e
 	})
 }
 
-// Questions returns the questions of the selected tables.
+// Questions returns the questions of the selected tables; see [runhandle.Run.WithTable]. A repeated run has the questions of its last round.
 func Questions(ctx context.Context, r *runhandle.Run) (questions []Question, err error) {
 	err = withTables(ctx, r, func(l openrun.Tables) (err error) {
 		questions, err = questionsOfTables(ctx, l)
@@ -155,7 +163,8 @@ func runOf(l openrun.Tables, i int) *openrun.Run {
 	return l.Whole.ForTable(t)
 }
 
-// Answer gives an answer to the questions of the selected tables, and returns these questions.
+// Answer gives an answer to the questions of the selected tables, and returns these questions. The ledger of the target
+// keeps the answer, so that the unchanged job goes on, on any machine. If several tables ask, the run must select them.
 func Answer(ctx context.Context, r *runhandle.Run, o Options) (answered []Question, err error) {
 	by := cmp.Or(o.By, r.Env.UserName())
 	err = withTables(ctx, r, func(l openrun.Tables) error {

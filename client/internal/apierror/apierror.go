@@ -1,4 +1,6 @@
-// Package apierror gives an error the form in which it leaves package client: with a code, a hint, and no secret.
+// Package apierror gives an error the form in which commands, pages and package client get it: with a code, a hint, and no secret.
+//
+// Each function of client/internal that they call returns such an Error. Most get it from operation.Op.End.
 package apierror
 
 import (
@@ -16,21 +18,30 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Error is an error as a caller of package client sees it. Its fields are those of client.Error.
+// Error is an error with all that a user needs to know about it. Its texts have no secrets.
 type Error struct {
-	Code         string
-	ExitCode     int
-	Retry        job.Retry
-	Message      string
-	Notes        []string
-	Hint         string
-	Advice       plugins.Advice
-	Diagnostics  []diag.Diagnostic
-	Checks       []backend.CheckResult
-	Facts        job.Facts
+	// Code is a code of docs/reference/codes.md, such as "E7004". ExitCode is what weft exits with.
+	Code     string
+	ExitCode int
+	// Retry says whether the same call can help.
+	Retry job.Retry
+	// Message says what failed and why. Notes say more, and Hint says what to do.
+	Message string
+	Notes   []string
+	Hint    string
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice
+	// Diagnostics are set if a job, its secrets or the site settings have mistakes.
+	Diagnostics []diag.Diagnostic
+	// Checks are set if the checks before a submission have failed.
+	Checks []backend.CheckResult
+	// Facts describe the cause as data, such as the name of a missing table.
+	Facts job.Facts
+	// IsTranslated says that a page of weft ui has written Message and Hint in the language of its user.
 	IsTranslated bool
 
-	Cause error
+	// Cause is what Unwrap returns.
+	Cause error `json:"-"`
 }
 
 // Error returns the message.
@@ -73,6 +84,14 @@ func From(err error, mask *secretmask.Masker) error {
 		e.Notes = append(e.Notes, mask.Text(note))
 	}
 	return e
+}
+
+// Of returns err itself if it is an Error, and else makes one of it. err must not be nil.
+func Of(err error) *Error {
+	if e, ok := err.(*Error); ok { // an error that only wraps one needs its own message
+		return e
+	}
+	return From(err, nil).(*Error)
 }
 
 // OfSession returns err as an Error without the secrets of a session, and with the hint in the words of its front end.

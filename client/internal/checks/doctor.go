@@ -16,14 +16,17 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// DoctorOptions say how a site is checked; see client.DoctorOptions.
+// DoctorOptions say how a site is checked.
 type DoctorOptions struct {
+	// Container also starts one container, and checks from its node; on Kubernetes it executes a small run. Wait limits the wait for it, and has
+	// no default: weft doctor allows 5 minutes.
 	Container bool
 	Wait      time.Duration
-	Version   string
+	// Version is the version of the program, for the first line of the report.
+	Version string
 }
 
-// Doctor checks that this machine and its cluster are ready for weft.
+// Doctor checks that this machine and its cluster are ready for weft. It creates the staging folder if that is missing.
 func Doctor(ctx context.Context, env *operation.Env, o DoctorOptions) (_ *Report, err error) {
 	op := env.Begin("")
 	defer op.End(&err)

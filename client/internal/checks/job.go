@@ -17,17 +17,21 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Options say how much is checked; see client.CheckOptions.
+// Options say how much is checked.
 type Options struct {
+	// Connect also asks the source, the target and the cluster.
 	Connect bool
 }
 
-// Report has all that a check has found; see client.CheckReport.
+// Report has all that a check has found.
 type Report struct {
-	Checks      []backend.CheckResult
-	Diagnostics []diag.Diagnostic
-	ExitCode    int
-	OK          bool
+	// Checks has the outcome of each check.
+	Checks []backend.CheckResult `json:"checks"`
+	// Diagnostics are those of the job file.
+	Diagnostics []diag.Diagnostic `json:"diagnostics"`
+	// ExitCode is that of the first failure. OK says that there is none.
+	ExitCode int  `json:"exit_code"`
+	OK       bool `json:"ok"`
 }
 
 // ReportOf sums up the results of a check.
@@ -39,7 +43,7 @@ func ReportOf(c *backend.Checks, diagnostics []diag.Diagnostic) *Report {
 	return r
 }
 
-// Job finds the problems of a job before it runs.
+// Job finds the problems of a job before it runs. It changes nothing. A problem is no error, but a result.
 func Job(ctx context.Context, env *operation.Env, j *jobload.Job, o Options) (_ *Report, err error) {
 	op := env.Begin("")
 	defer op.End(&err)

@@ -17,13 +17,16 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
-// Options say what is cleaned; see client.CleanOptions.
+// Options say what is cleaned. The site settings clean.runs and clean.binaries say what is old.
 type Options struct {
+	// Backend is whose runs are cleaned; default Local.
 	Backend operation.Backend
-	Remove  bool
+	// Remove removes what is found. Otherwise nothing is changed.
+	Remove bool
 }
 
-// Clean finds what old runs have left behind: their folders, their leftovers in sources and targets, and uploaded programs.
+// Clean finds what old runs have left behind: their folders, their leftovers in sources and targets, and uploaded
+// programs. It never touches an active run, or one whose unfinished commit must be resumed.
 func Clean(ctx context.Context, env *operation.Env, o Options) (*Report, error) {
 	return cleanPlace(ctx, env, operation.Place{Backend: o.Backend}, o.Remove, nil)
 }
@@ -55,26 +58,37 @@ func cleanPlace(ctx context.Context, env *operation.Env, at operation.Place, rem
 	return &cl.report, nil
 }
 
-// Report says what Clean has found; see client.CleanReport.
+// Report says what Clean has found.
 type Report struct {
-	DryRun  bool
-	Removed []Item
-	Kept    []Item
-	Young   int
-	Files   int
-	Bytes   int64
+	// DryRun says that nothing was removed.
+	DryRun bool `json:"dry_run"`
+	// Removed lists what was removed, or would be. Kept lists what is old enough but must stay.
+	Removed []Item `json:"removed"`
+	Kept    []Item `json:"kept"`
+	// Young counts runs and programs that are not old enough.
+	Young int `json:"young"`
+	// Files and Bytes are the size of what was removed, or would be.
+	Files int   `json:"files"`
+	Bytes int64 `json:"bytes"`
 }
 
-// Item is one thing that is removed or kept; see client.CleanItem.
+// Item is one thing that is removed or kept.
 type Item struct {
-	What       string
-	Run        string
-	Table      string
-	Path       string
-	Files      int
-	Bytes      int64
-	AgeSeconds int64
-	Why        string
+	// What is the kind of the item: "run", "output", "replaced", "export" or "program".
+	What string `json:"what"`
+	// Run is the run id, of all but programs.
+	Run string `json:"run,omitempty"`
+	// Table is set for what one table of a run has left.
+	Table string `json:"table,omitempty"`
+	// Path is where the item is.
+	Path string `json:"path"`
+	// Files and Bytes are its size.
+	Files int   `json:"files"`
+	Bytes int64 `json:"bytes"`
+	// Age is the time since it was last changed, in seconds.
+	AgeSeconds int64 `json:"age_seconds"`
+	// Why is the reason for keeping it, or a remark.
+	Why string `json:"why,omitempty"`
 }
 
 func (r *Report) removed(c Item) {

@@ -38,7 +38,9 @@ func findClientPassword(op *operation.Op, a clientlogin.Account) string {
 	return found.Password
 }
 
-// WithClientPasswords returns a copy of a native job that has the ClientPassword of each side which lacks its own.
+// WithClientPasswords returns a copy of a native job that has the ClientPassword of each side which lacks its own. That is a
+// side with an unset WEFT_SOURCE_PASSWORD or WEFT_TARGET_PASSWORD, or one that its server refuses without a password.
+// Use it with WithClientTLS.
 func WithClientPasswords(ctx context.Context, env *operation.Env, j *jobload.Job) *jobload.Job {
 	if j.Spec.Dialect != plugins.DialectNative {
 		return j
@@ -69,6 +71,7 @@ func WithClientPasswords(ctx context.Context, env *operation.Env, j *jobload.Job
 }
 
 // WithClientLogins returns an Env that also tries the ClientPassword when it tests a connection or lists its tables.
+// Do not give it a URL from somebody else.
 func WithClientLogins(env *operation.Env) *operation.Env {
 	with := WithClientTLS(env)
 	with.TriesClientPasswords = true

@@ -21,6 +21,7 @@ import (
 
 // WithClientTLS returns an Env whose logins obey the demands of psql and mysql for TLS, unless they have a password of
 // their own. That also holds for the attempt without a password, which any impostor of a server would accept.
+// It also presents their certificate, so do not give it a URL from somebody else.
 func WithClientTLS(env *operation.Env) *operation.Env {
 	with := *env
 	with.Config.Protect = addClientTLS

@@ -12,11 +12,13 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Password is one that the job of a copy needs; see client.Password.
+// Password is one that the job of a copy needs.
 type Password struct {
+	// Login names the account, and Variable the environment variable that the job reads. IsSet says that it has a value.
 	Login, Variable string
 	IsSet           bool
-	Err             error
+	// Err is set if the server did not answer, so that it is unknown whether it wants a password.
+	Err error
 
 	Account clientlogin.Account
 }

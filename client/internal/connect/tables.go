@@ -18,7 +18,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Tables lists the tables of a connection, with estimates of their sizes.
+// Tables lists the tables of a connection, with estimates of their sizes. where is what copyjob.Options.Source takes: it
+// may add a schema or a folder to the name, or be a URL. A missing password comes from WEFT_SOURCE_PASSWORD.
 func Tables(ctx context.Context, env *operation.Env, where string) (tables []plugins.Table, err error) {
 	op := env.Begin("")
 	defer op.End(&err)

@@ -18,17 +18,23 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Connection is a server with its login, under a name in a site file; see client.Connection.
+// Connection is a server with its login, under a name in a site file. It has no secret.
 type Connection struct {
-	Name        string
-	Plugin      string
-	URL         string
-	Password    string
-	Description string
-	Origin      string
+	// Name is what commands and jobs call the connection.
+	Name string `json:"name"`
+	// Plugin is the plugin that knows the URL. It is empty if there is none.
+	Plugin string `json:"plugin"`
+	// URL is the address of the server.
+	URL string `json:"url"`
+	// Password is a reference to the password, or empty.
+	Password string `json:"password,omitempty"`
+	// Description is a note for people.
+	Description string `json:"description,omitempty"`
+	// Origin is the file and the line that define it.
+	Origin string `json:"origin"`
 }
 
-// List lists the named connections by name.
+// List lists the named connections by name. It connects to nothing.
 func List(env *operation.Env) []Connection {
 	site, list := env.Config.Site.Latest(), []Connection{}
 	for _, name := range slices.Sorted(maps.Keys(site.Connections)) {
@@ -41,7 +47,8 @@ func List(env *operation.Env) []Connection {
 // testsAtOnce limits the connections that are tested at the same time.
 const testsAtOnce = 8
 
-// Test logs in to the connections with these names, or to all, and lists their tables.
+// Test logs in to the connections with these names, or to all, and lists their tables. The report has one
+// result for each, whose subject is its name. A failure is no error, but a result.
 func Test(ctx context.Context, env *operation.Env, names ...string) (*checks.Report, error) {
 	if len(names) == 0 {
 		names = slices.Sorted(maps.Keys(env.Config.Site.Latest().Connections))

@@ -20,16 +20,17 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/secrettext"
 )
 
-// Edit adds a connection to ~/.weft/site.json, or changes one there; see client.ConnectionEdit.
+// Edit adds a connection to ~/.weft/site.json, or changes one there. Settings that it does not name stay.
 type Edit struct {
 	Name, URL, Description string
 	IsNew                  bool
-	SharesPasswords        bool
-	Values                 []Value
+	// SharesPasswords allows a reference that another connection has. Set it only for a user who could read that password anyway.
+	SharesPasswords bool
+	Values          []Value
 }
 
-// Value is a setting at a path in a connection, such as "password" or "parameter", "hostKey"; see
-// client.ConnectionValue.
+// Value is a setting at a path in a connection, such as "password" or "parameter", "hostKey". An empty Text
+// removes a setting, but keeps a secret. A secret in clear text goes into a file that only the user can read.
 type Value struct {
 	Path     jobtext.Path
 	Text     string
@@ -39,12 +40,12 @@ type Value struct {
 // connectionSecret begins the names of the files with the secrets of connections.
 const connectionSecret = "connection-"
 
-// Text returns a connection as a site file has it.
+// Text returns a connection as a site file has it. Its secrets are references.
 func Text(env *operation.Env, name string) *jobtext.Text {
 	return jobtext.New(jobtext.Format(env.Config.Site.Latest().Connections[name], ""))
 }
 
-// Try tests a connection as it would be after an edit.
+// Try tests a connection as it would be after an edit. It keeps nothing, also no password.
 func Try(ctx context.Context, env *operation.Env, e Edit) (result backend.CheckResult, err error) {
 	s, err := openUserSite(env, e.Name, e.IsNew)
 	if err != nil {
@@ -59,7 +60,7 @@ func Try(ctx context.Context, env *operation.Env, e Edit) (result backend.CheckR
 	return testConnection(ctx, trial, e.Name), apierror.From(ctx.Err(), nil)
 }
 
-// Save carries out an edit, without a test.
+// Save carries out an edit, without a test. If that changes the server, it must give each secret again.
 func Save(env *operation.Env, e Edit) (err error) {
 	s, err := openUserSite(env, e.Name, e.IsNew)
 	if err != nil {
@@ -148,7 +149,7 @@ func (s *userSite) references() (list []string) {
 func (s *userSite) apply(e Edit) (_ *operation.Env, err error) {
 	var password string
 	if e.URL, password, err = location.FromVariable(s.env, "connection "+e.Name, e.URL); err != nil {
-		return nil, err
+		return nil, apierror.From(err, nil)
 	}
 	values := append([]Value{{Path: jobtext.Path{"url"}, Text: e.URL}, {Path: jobtext.Path{"password"}, Text: password, IsSecret: true}}, e.Values...)
 	isChanged := func(v Value) bool { return v.Text != s.text.Text(s.path(v.Path...)) }
@@ -210,7 +211,7 @@ func (s *userSite) set(v Value, hasMoved bool) error {
 	return s.text.Set(path, "${file:"+file+"}")
 }
 
-// Moves reports whether the edit gives a connection another server.
+// Moves reports whether the edit gives a connection another server. old is its [Text].
 func (e Edit) Moves(old *jobtext.Text) bool {
 	isChanged := func(v Value) bool { return !v.IsSecret && v.Text != old.Text(v.Path) }
 	return e.URL != old.Text(jobtext.Path{"url"}) || slices.ContainsFunc(e.Values, isChanged)

@@ -18,7 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
-// Reload reads the connections of the site files again.
+// Reload reads the connections of the site files again. After an error the old ones stay.
 func Reload(env *operation.Env) error {
 	safefile.Saving.Lock() // an older reading must not replace a newer one
 	defer safefile.Saving.Unlock()

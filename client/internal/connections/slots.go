@@ -18,7 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// ReplicationSlots lists those of a database.
+// ReplicationSlots lists those of a database. where is that of [connect.Tables].
 func ReplicationSlots(ctx context.Context, env *operation.Env, where string) (slots []changelog.Slot, err error) {
 	err = withSlots(ctx, env, where, func(_ changelog.SlotKeeper, found []changelog.Slot) error {
 		slots = found
@@ -27,7 +27,7 @@ func ReplicationSlots(ctx context.Context, env *operation.Env, where string) (sl
 	return slots, err
 }
 
-// DropReplicationSlot removes a slot of a database.
+// DropReplicationSlot removes a slot of a database. The next sync that needs it creates it again, and compares.
 func DropReplicationSlot(ctx context.Context, env *operation.Env, where, name string) error {
 	return withSlots(ctx, env, where, func(keeper changelog.SlotKeeper, found []changelog.Slot) error {
 		if !slices.ContainsFunc(found, func(s changelog.Slot) bool { return s.Name == name }) {

@@ -22,7 +22,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Build returns the job that copies a source to a target.
+// Build returns the job that copies a source to a target. It changes nothing. If a password is missing and the server
+// may not need one, it tries to log in without it.
 func Build(ctx context.Context, env *operation.Env, o Options) (*Job, error) {
 	return buildJob(ctx, env, o, false)
 }

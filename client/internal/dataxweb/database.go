@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/look"
 )
 
 // Query returns the first rows of a SELECT in the database of DataX-Web.
-type Query func(ctx context.Context, sql string) (*client.Head, error)
+type Query func(ctx context.Context, sql string) (*look.Head, error)
 
 // row has the values of a row by their columns. NULL is an empty text.
 type row map[string]string

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
@@ -125,7 +125,7 @@ func (im *importer) keep(ctx context.Context, t *translation, file, old, text st
 	if file != t.file && len(t.blockers) == 0 {
 		t.block("you have %s: rename it to %s", pick.If(isEdited, "edited its draft", "made a draft of it"), t.file)
 	}
-	has, moved := client.NewJobText(old).Text(t.position.path), withPosition(old, t.position.path, t.position.value)
+	has, moved := jobtext.New(old).Text(t.position.path), withPosition(old, t.position.path, t.position.value)
 	edited := old
 	switch {
 	case t.position.value == known.Position || t.position.value == has:
@@ -157,7 +157,7 @@ func (im *importer) keep(ctx context.Context, t *translation, file, old, text st
 
 // withMark returns an edited job file with the stillRunsIn that the job has now.
 func (t *translation) withMark(text string) string {
-	path, edited := client.JobPath{"schedule", "stillRunsIn"}, client.NewJobText(text)
+	path, edited := jobtext.Path{"schedule", "stillRunsIn"}, jobtext.New(text)
 	var err error
 	switch tool := t.schedule.StillRunsIn; {
 	case edited.Get(path[:1]) == nil || edited.Text(path) == tool:
@@ -174,8 +174,8 @@ func (t *translation) withMark(text string) string {
 }
 
 // withPosition returns a job file with another position. A text that has none, or that cannot be edited, stays as it is.
-func withPosition(text string, path client.JobPath, value string) string {
-	edited := client.NewJobText(text)
+func withPosition(text string, path jobtext.Path, value string) string {
+	edited := jobtext.New(text)
 	if path == nil || edited.Get(path) == nil || edited.Set(path, value) != nil {
 		return text
 	}

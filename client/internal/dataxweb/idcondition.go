@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
@@ -40,7 +40,7 @@ func (t *translation) takeIDs() {
 	if start != "" && end == "" && !t.usesVariable(start) {
 		return
 	}
-	t.position = position{client.ContentPath("reader", "parameter", "startLocation"), t.row["inc_start_id"]}
+	t.position = position{jobtext.ContentPath("reader", "parameter", "startLocation"), t.row["inc_start_id"]}
 	if err := t.makeIncremental(start, end); err != nil {
 		t.block("its increment by id cannot be translated: %v. Use increColumn and startLocation. DataX-Web would start at the id %s",
 			err, t.row["inc_start_id"])

@@ -11,15 +11,20 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/client/internal/team"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Options configure an import.
 type Options struct {
-	Client *client.Client
+	Client *operation.Env
 	// Folder is the absolute path of the job folder.
 	Folder string
 	// Key is the setting datasource.aes.key of DataX-Web.
@@ -113,7 +118,7 @@ func Import(ctx context.Context, d *Database, o Options) (*Report, error) {
 }
 
 func (im *importer) importAll(ctx context.Context, d *Database) error {
-	if err := im.Client.ReloadConnections(); err != nil {
+	if err := connections.Reload(im.Client); err != nil {
 		return err
 	}
 	im.addDataSources(d.dataSources)
@@ -182,7 +187,7 @@ func (im *importer) importJob(ctx context.Context, t *translation) (err error) {
 
 // mayDoubleRows reports whether a job has an increment or appends. That is unknown for a job with mistakes, so it counts too.
 func (im *importer) mayDoubleRows(t *translation, text string) bool {
-	s := im.Client.Summarize(t.file, []byte(text))
+	s := jobload.Summarize(im.Client, t.file, []byte(text))
 	return t.position.path != nil || s == nil || s.MayAppend || s.NeedsParams || s.Mistakes > 0
 }
 
@@ -191,8 +196,8 @@ func (im *importer) check(t *translation, text string) error {
 	if t.lacksValues {
 		return nil // each variable of its increment would be one more reason
 	}
-	j, err := im.Client.Load(im.path(t.file), client.LoadOptions{Text: []byte(text), Dialect: plugins.DialectDataX, Now: im.Now.In(im.Zone)})
-	if problem, ok := errors.AsType[*client.Error](err); ok {
+	j, err := jobload.Load(im.Client, im.path(t.file), jobload.Options{Text: []byte(text), Dialect: plugins.DialectDataX, Now: im.Now.In(im.Zone)})
+	if problem, ok := errors.AsType[*apierror.Error](err); ok {
 		t.takeDiagnostics(problem.Diagnostics)
 		return nil
 	}
@@ -200,11 +205,11 @@ func (im *importer) check(t *translation, text string) error {
 		return err
 	}
 	t.takeDiagnostics(j.Diagnostics)
-	if zone, err := time.LoadLocation(j.Spec().Setting.Zone); err == nil && t.isZoned && !isSameZone(zone, im.Zone, im.Now) {
+	if zone, err := time.LoadLocation(j.Spec.Masked().Setting.Zone); err == nil && t.isZoned && !isSameZone(zone, im.Zone, im.Now) {
 		t.block("its own time zone is not %s, so its variables would get other times than DataX-Web gives them", im.Zone)
 	}
-	mayAppend := im.Client.Summarize(t.file, []byte(text)).MayAppend
-	if len(t.parents) > 0 && (t.hasWindow || mayAppend && !j.UsesClock()) {
+	mayAppend := jobload.Summarize(im.Client, t.file, []byte(text)).MayAppend
+	if len(t.parents) > 0 && (t.hasWindow || mayAppend && !j.UsesClock) {
 		t.advise("DataX-Web runs it after each start of its parent by hand. weft does not if that could load the same rows again")
 	}
 	if t.missingEnd != "" && mayAppend {
@@ -223,7 +228,7 @@ func (im *importer) checkSchedule(t *translation, text string) error {
 	if err := os.WriteFile(trial, []byte(text), 0o600); err != nil {
 		return err
 	}
-	_, err := im.Client.PlanSchedule(trial, client.ScheduleOptions{At: t.times, Zone: im.Zone.String(), Scheduler: client.Server})
+	_, err := schedules.Plan(im.Client, trial, schedules.Options{At: t.times, Zone: im.Zone.String(), Scheduler: schedules.Server})
 	if problem, ok := errors.AsType[*errcode.Error](err); ok {
 		t.block("%s", withHint(problem.Err.Error(), problem.Hint))
 	} else if err != nil {
@@ -232,7 +237,7 @@ func (im *importer) checkSchedule(t *translation, text string) error {
 	return os.Remove(trial)
 }
 
-func (t *translation) takeDiagnostics(list []client.Diagnostic) {
+func (t *translation) takeDiagnostics(list []diag.Diagnostic) {
 	for _, d := range list {
 		switch {
 		case strings.HasPrefix(d.Key, "schedule") && len(t.blockers) > 0: // its times have their reason already

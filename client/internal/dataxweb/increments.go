@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/jobfile/javaoptions"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
@@ -19,7 +19,7 @@ import (
 
 // position says how far DataX-Web has come with a job, and where the job file has that value.
 type position struct {
-	path  client.JobPath
+	path  jobtext.Path
 	value string
 }
 
@@ -111,7 +111,7 @@ func (im *importer) takeWindow(t *translation) {
 
 func (t *translation) setLoadedUntil(at time.Time) {
 	t.schedule.LoadedUntil = at.Format(time.RFC3339)
-	t.position = position{client.JobPath{"schedule", "loadedUntil"}, t.schedule.LoadedUntil}
+	t.position = position{jobtext.Path{"schedule", "loadedUntil"}, t.schedule.LoadedUntil}
 }
 
 // takePartition reads partition_info, which has the key, an offset in days and a pattern, such as dt,-1,yyyyMMdd.

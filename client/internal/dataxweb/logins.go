@@ -11,7 +11,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
@@ -52,7 +53,7 @@ func (im *importer) connectionOf(l login, title string) string {
 	outcome := Kept
 	if !im.hasConnection(name) {
 		name, outcome = im.freeConnectionName(cmp.Or(title, l.user+"-"+databaseOf(l.url))), Written
-		if err := im.Client.SaveConnection(connectionEdit(name, l)); err != nil { // the job keeps its URL, and its check explains it
+		if err := connections.Save(im.Client, connectionEdit(name, l)); err != nil { // the job keeps its URL, and its check explains it
 			return ""
 		}
 	}
@@ -62,14 +63,14 @@ func (im *importer) connectionOf(l login, title string) string {
 	return name
 }
 
-func connectionEdit(name string, l login) client.ConnectionEdit {
-	edit := client.ConnectionEdit{Name: name, URL: l.url, Description: "from DataX-Web", IsNew: true,
-		Values: []client.ConnectionValue{{Path: client.JobPath{"password"}, Text: l.password, IsSecret: true}}}
+func connectionEdit(name string, l login) connections.Edit {
+	edit := connections.Edit{Name: name, URL: l.url, Description: "from DataX-Web", IsNew: true,
+		Values: []connections.Value{{Path: jobtext.Path{"password"}, Text: l.password, IsSecret: true}}}
 	scheme, rest, hasHost := strings.Cut(l.url, "://")
 	if hasHost && !strings.ContainsAny(rest, ";@") && !strings.Contains(scheme, "sqlserver") {
 		edit.URL = scheme + "://" + url.User(l.user).String() + "@" + rest
 	} else {
-		edit.Values = append(edit.Values, client.ConnectionValue{Path: client.JobPath{"parameter", "username"}, Text: l.user})
+		edit.Values = append(edit.Values, connections.Value{Path: jobtext.Path{"parameter", "username"}, Text: l.user})
 	}
 	return edit
 }
@@ -81,7 +82,7 @@ func databaseOf(jdbcURL string) string {
 }
 
 func (im *importer) hasConnection(name string) bool {
-	return slices.ContainsFunc(im.Client.Connections(), func(c client.Connection) bool { return c.Name == name })
+	return slices.ContainsFunc(connections.List(im.Client), func(c connections.Connection) bool { return c.Name == name })
 }
 
 func (im *importer) freeConnectionName(title string) string {

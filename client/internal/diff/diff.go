@@ -14,51 +14,73 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
-// Options describe a comparison; see client.DiffOptions.
+// Options describe a comparison. They are the arguments and flags of weft diff, and errors name them as flags.
 type Options struct {
+	// These fields mean what they do in copyjob.Options. Where and the transforms apply to the source.
 	Source, Target                string
 	Tables, Exclude, Schemas      []string
 	As, Where, Query              string
 	Drop, Mask, Columns, HMACKeys []string
 	Keep, Rename                  []string
-	SnakeCase                     bool
-	Merge                         bool
-	Partition                     []string
-	Params                        map[string]string
-	Files                         map[string]string
-	TableWhere                    []string
-	MaskKey                       string
-	Pseudonyms                    int
-	Key                           []string
-	Deletes, DeletedColumn        string
+	// SnakeCase says that the target has the names of tables and columns in snake_case.
+	SnakeCase  bool
+	Merge      bool
+	Partition  []string
+	Params     map[string]string
+	Files      map[string]string
+	TableWhere []string
+	MaskKey    string
+	// Pseudonyms is the version of the results of MaskKey. The default is that in the record of the target, or else the newest one.
+	Pseudonyms int
+	// Key identifies a row. The default is the primary key of the source, or else that of the target.
+	Key []string
+	// Deletes and DeletedColumn are those of the sync that writes the target. Marked or kept rows are ignored.
+	Deletes, DeletedColumn string
+	// Reader and TargetReader have settings of the two readers, and Setting those of both jobs, each as KEY=VALUE.
 	Reader, TargetReader, Setting []string
-	Wait                          time.Duration
-	Rows                          int
-	EachRow                       func(table string, row rowdiff.Row) error
-	AskPasswords                  connect.Asker
+	// Wait limits each wait for a target that follows the log of its source. With 0 the position of the target is ignored.
+	Wait time.Duration
+	// Rows is the largest length of each Table.Rows.
+	Rows int
+	// EachRow, if set, gets all rows that differ, one at a time. Its error ends the comparison.
+	EachRow func(table string, row rowdiff.Row) error
+	// AskPasswords, if set, returns the passwords that the environment lacks, by their variables.
+	AskPasswords connect.Asker
 }
 
-// Result is the result of a comparison; see client.Diff.
+// Result is the result of a comparison.
 type Result struct {
-	State       string
-	ExitCode    int
-	Tables      []Table
-	ExtraTables []string
+	// State is equal, different, or behind if only lagging tables are not equal. ExitCode is 0 if it is equal, and else 4.
+	State    string `json:"state"`
+	ExitCode int    `json:"exit_code"`
+	// Tables has the outcome for each table.
+	Tables []Table `json:"tables"`
+	// ExtraTables are only in the target, and are no difference. They are listed only if all tables are compared.
+	ExtraTables []string `json:"extra_tables,omitempty"`
 }
 
-// Table is the result for one table; see client.TableDiff.
+// Table is the result for one table.
 type Table struct {
-	Table  string
-	Target string
-	State  string
-	Key    []string
+	// Table is the name in the source.
+	Table string `json:"table"`
+	// Target is what it was compared with.
+	Target string `json:"target"`
+	// State is equal, different, missing if the target has no such table, or behind if the only unequal rows are Pending.
+	State string `json:"state"`
+	// Key is empty if whole rows were matched.
+	Key []string `json:"key,omitempty"`
 	rowdiff.Counts
-	LagSeconds     float64
-	Warning        string
-	MissingColumns []string
-	ExtraColumns   []string
-	SkippedColumns []string
-	Rows           []rowdiff.Row
+	// LagSeconds is the replication lag of a target with Pending rows.
+	LagSeconds float64 `json:"lag_seconds,omitempty"`
+	// Warning says why weft could not tell the changes that are on their way from differences.
+	Warning string `json:"warning,omitempty"`
+	// MissingColumns are only in the source. ExtraColumns are only in the target, and are no difference.
+	MissingColumns []string `json:"missing_columns,omitempty"`
+	ExtraColumns   []string `json:"extra_columns,omitempty"`
+	// SkippedColumns are not compared: the job does not write them, or computes them from the time of its run.
+	SkippedColumns []string `json:"skipped_columns,omitempty"`
+	// Rows are some of those that differ.
+	Rows []rowdiff.Row `json:"rows,omitempty"`
 }
 
 // differ is the state of one Diff.
@@ -75,7 +97,7 @@ type differ struct {
 	targetFilter string
 }
 
-// Compare compares the rows of two tables, databases or folders.
+// Compare compares the rows of two tables, databases or folders. It needs no run, and only reads.
 func Compare(ctx context.Context, env *operation.Env, o Options) (_ *Result, err error) {
 	op := env.Begin("")
 	defer op.End(&err)

@@ -25,14 +25,14 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// JobOptions say what CompareJob reports, and how long it waits; see client.DiffJobOptions.
+// JobOptions say what CompareJob reports, and how long it waits. The fields mean what they do in Options.
 type JobOptions struct {
 	Rows    int
 	EachRow func(table string, row rowdiff.Row) error
 	Wait    time.Duration
 }
 
-// CompareJob compares the target of a job with the rows that the job makes of its source.
+// CompareJob compares the target of a job with the rows that the job makes of its source. It needs no run, and only reads.
 func CompareJob(ctx context.Context, env *operation.Env, j *jobload.Job, o JobOptions) (_ *Result, err error) {
 	op := env.Begin("")
 	defer op.End(&err)

@@ -21,19 +21,29 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Exported says what an export wrote; see client.DirtyExport.
+// Exported says what an export wrote.
 type Exported struct {
-	RunID         string
-	File          string
-	Rows          int64
-	Without       int64
-	Hidden        int64
-	Untransformed int64
-	Cut           int64
-	Formulas      int64
+	// RunID names the run.
+	RunID string `json:"run_id"`
+	// File is the file with the rows.
+	File string `json:"file"`
+	// Rows counts the rows in it.
+	Rows int64 `json:"rows"`
+	// Without and Cut count the rows omitted from a .csv file: those without columns, and those with a
+	// truncated value.
+	Without int64 `json:"rows_without_columns"`
+	// Hidden and Untransformed count lines of files, and are among Without. Hidden lines were not kept, because they may have
+	// the clear value of a masked or dropped column. Untransformed lines need a transform that a replay cannot repeat.
+	Hidden        int64 `json:"rows_hidden,omitempty"`
+	Untransformed int64 `json:"rows_untransformed,omitempty"`
+	// Cut counts the rows that a .csv file omits because a value was shortened.
+	Cut int64 `json:"rows_cut"`
+	// Formulas counts values of a .csv that a spreadsheet would execute.
+	Formulas int64 `json:"formulas"`
 }
 
-// Export writes dirty rows to a new file that only its owner can read.
+// Export writes dirty rows to a new file that only its owner can read. If its name ends in .csv, it has the
+// columns of the row, then the reason. Otherwise it has JSON lines. A .csv file takes the rows of one table.
 func Export(ctx context.Context, r *runhandle.Run, file string, o Options) (wrote *Exported, err error) {
 	err = withDirtyRows(ctx, r, o, func(d *dirtyRun) (err error) {
 		if filepath.Ext(file) == ".csv" {
@@ -276,3 +286,9 @@ func writeRecord(out *bufio.Writer, values []*string) error {
 	_, err := out.Write(append(line, '\n'))
 	return err
 }
+
+// Missing counts the dirty rows that the file lacks.
+func (w *Exported) Missing() int64 { return w.Without + w.Cut }
+
+// Unreadable counts the rows of Without that are neither Hidden nor Untransformed.
+func (w *Exported) Unreadable() int64 { return w.Without - w.Hidden - w.Untransformed }

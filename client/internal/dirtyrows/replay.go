@@ -27,19 +27,25 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Replayed says what Replay wrote; see client.DirtyReplay.
+// Replayed says what Replay wrote.
 type Replayed struct {
 	*Exported
-	Job          string
-	Variables    []string
-	Changed      []string
-	Command      string
-	IsKept       bool
-	IsUnfinished bool
+	// Job is the job file. Variables are the environment variables that it needs.
+	Job       string   `json:"job"`
+	Variables []string `json:"variables"`
+	// Changed lists how the writer's settings differ from the original.
+	Changed []string `json:"changed"`
+	// Command loads the corrected rows.
+	Command string `json:"command"`
+	// IsKept says that the .csv file existed, and was not changed.
+	IsKept bool `json:"kept,omitempty"`
+	// IsUnfinished says that the run has not succeeded, so it may refuse more rows.
+	IsUnfinished bool `json:"unfinished,omitempty"`
 }
 
-// Replay exports dirty rows to a .csv file, unless that exists, and writes a job beside it that loads it into the same
-// target.
+// Replay exports dirty rows to a .csv file, unless that exists, and writes a job beside it that loads it into the
+// same target. The default of file is RUN-dirty.csv, or RUN-TABLE-dirty.csv. If an existing file lacks dirty rows, they
+// get a further file and job, and the error names both.
 func Replay(ctx context.Context, r *runhandle.Run, file string, o Options) (out *Replayed, err error) {
 	err = withDirtyRows(ctx, r, o, func(d *dirtyRun) (err error) {
 		if d, err = d.tableOfFile(ctx); err != nil {

@@ -19,25 +19,34 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Options select dirty rows; see client.DirtyOptions.
+// Options select dirty rows.
 type Options struct {
-	Limit  int
-	Code   plugins.RowCode
+	// Limit is the largest number of rows; 0 for all.
+	Limit int
+	// Code, if set, selects the rows with this reason.
+	Code plugins.RowCode
+	// Column, if not nil, selects the rows that were refused for this column. "" selects those refused as a whole.
 	Column *string
 }
 
-// Rows has the selected dirty rows of a run; see client.DirtyRows.
+// Rows has the selected dirty rows of a run. Dirty counts all of them.
 type Rows struct {
-	RunID  string
-	Dirty  int64
-	Rows   []dirty.Row
-	Tables []Table
+	// RunID names the run.
+	RunID string `json:"run_id"`
+	// Dirty counts all dirty rows of the run.
+	Dirty int64 `json:"rows_dirty"`
+	// Rows are those that were asked for.
+	Rows []dirty.Row `json:"rows"`
+	// Tables has the tables with dirty rows, of a run with many tables.
+	Tables []Table `json:"tables,omitempty"`
 }
 
-// Table counts the dirty rows of one table; see client.DirtyTable.
+// Table counts the dirty rows of one table.
 type Table struct {
-	Table string
-	Dirty int64
+	// Table is the name of the table.
+	Table string `json:"table"`
+	// Dirty counts its dirty rows.
+	Dirty int64 `json:"rows_dirty"`
 }
 
 // List returns the rows that the run refused, each of them once, however often the run was resumed.
@@ -212,15 +221,15 @@ func (d *dirtyRun) eachRow(ctx context.Context, do func(dirty.Row) error) error 
 // errEnough ends a listing at its limit.
 var errEnough = errors.New("enough rows")
 
-// Group counts the dirty rows with one table, column and code; see client.DirtyGroup.
+// Group counts the dirty rows with one table, column and code. Column is empty for rows that were refused as a whole.
 type Group struct {
-	Table  string
-	Column string
-	Code   plugins.RowCode
-	Rows   int64
+	Table  string          `json:"table,omitempty"`
+	Column string          `json:"column"`
+	Code   plugins.RowCode `json:"code"`
+	Rows   int64           `json:"rows"`
 }
 
-// Groups reads all dirty rows and returns their groups, the largest first.
+// Groups reads all dirty rows and returns their groups, the largest first. They have no values.
 func Groups(ctx context.Context, r *runhandle.Run) (groups []Group, err error) {
 	counts := map[Group]int64{}
 	err = withDirtyRows(ctx, r, Options{}, func(d *dirtyRun) error {

@@ -14,13 +14,15 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
-// Commands are the ways to run a job file without the editor; see client.Commands.
+// Commands are the ways to run a job file without the editor. They have no secrets.
 type Commands struct {
-	Run, Submit    string
+	// Run and Submit are command lines for a POSIX shell.
+	Run, Submit string
+	// Airflow is a task in Python, and Oozie an action of a workflow.
 	Airflow, Oozie string
 }
 
-// Commands returns the ways to run a text once it is saved at a path.
+// Commands returns the ways to run a text once it is saved at a path. The value of a secret variable becomes "...".
 func (d *Draft) Commands(path string, t *jobtext.Text) Commands {
 	words, base := job.ShellWord(path), filepath.Base(path)
 	id := strings.Map(func(r rune) rune {

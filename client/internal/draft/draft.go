@@ -26,7 +26,10 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Draft is a job file that somebody edits who must not see its secrets; see client.Draft.
+// Draft is a job file that somebody edits who must not see its secrets. They get a text with a mark such as
+// ***hidden-1*** for each secret in clear text, and with plain line ends. The Draft keeps the rest. It puts a secret
+// back only in its old place, and only while its reader or writer names the same server. That also holds for the
+// references that the file had. A Draft is safe for concurrent use.
 type Draft struct {
 	env *operation.Env
 
@@ -55,7 +58,8 @@ var secretMark = lazyregexp.New(`[*_]{3}hidden-(\d{1,9})[*_]{3}`)
 
 func placeOf(v jobfile.TextValue) secretPlace { return secretPlace{v.Pointer, v.Text, v.Server} }
 
-// New returns a job that lacks its source and its target.
+// New returns a job that lacks its source and its target. As with copyjob.Build, it takes all tables and refuses a
+// target that has rows.
 func New(env *operation.Env) (*Draft, *jobtext.Text) {
 	return emptyDraft(env), jobtext.New(fmt.Sprintf(emptyJob, jobtext.Format(jobtext.Block(jobtext.Ordered(copyjob.DefaultSetting(env), nil)), "    ")))
 }
@@ -79,7 +83,7 @@ func emptyDraft(env *operation.Env) *Draft {
 	return &Draft{env: env, servers: map[string][]string{}, params: map[string]string{}}
 }
 
-// Open returns the draft of a file with this content, and the text to show.
+// Open returns the draft of a file with this content, and the text to show. The content may have mistakes.
 func Open(env *operation.Env, file string, content []byte) (*Draft, *jobtext.Text, error) {
 	if !utf8.Valid(content) || bytes.IndexByte(content, 0) >= 0 {
 		return nil, nil, apierror.Refusal(file, "convert it with iconv, or use another editor", "the file is not UTF-8")
@@ -207,7 +211,7 @@ func (d *Draft) mayUse(reference, server string) bool {
 	return !d.env.IsStoredPassword(reference)
 }
 
-// Reveal returns a text with its secrets.
+// Reveal returns a text with its secrets. Never show the result.
 func (d *Draft) Reveal(t *jobtext.Text) ([]byte, error) {
 	text, found := d.reveal(t)
 	if len(found) > 0 {
@@ -216,14 +220,14 @@ func (d *Draft) Reveal(t *jobtext.Text) ([]byte, error) {
 	return text, nil
 }
 
-// File returns the name under which the draft was opened or saved.
+// File returns the name under which the draft was opened or saved. It is empty for a new job.
 func (d *Draft) File() string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.file
 }
 
-// Findings returns the mistakes, warnings and notes of a text.
+// Findings returns the mistakes, warnings and notes of a text. name is that of its file. It connects to nothing.
 func (d *Draft) Findings(name string, t *jobtext.Text) []diag.Diagnostic {
 	env := d.env
 	_, found := jobfile.Parse(name, t.Bytes, jobfile.Options{Params: d.Params(t), Registry: env.Registry, Site: env.Config.Site, Getenv: env.Config.Getenv})
@@ -255,7 +259,7 @@ func loadRevealed[T any](d *Draft, name string, t *jobtext.Text, load func(*oper
 	return shown, revealed, nil
 }
 
-// Variable is one that a job uses; see client.Variable.
+// Variable is one that a job uses. The Value of a secret one is always empty.
 type Variable struct {
 	Name, Value     string
 	IsSet, IsSecret bool
@@ -283,7 +287,7 @@ func (d *Draft) Variables(t *jobtext.Text) (list []Variable) {
 // secretParam before a name in Draft.params says that the value has been part of a secret.
 const secretParam = "secret:"
 
-// SetParam gives a variable a value.
+// SetParam gives a variable a value. An empty one removes it.
 func (d *Draft) SetParam(name, value string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -25,7 +25,9 @@ func (d *Draft) IsSaved(t *jobtext.Text) bool {
 	return d.file != "" && len(found) == 0 && safefile.PlainLines(string(d.stored)) == string(text)
 }
 
-// Save writes a text with its secrets to a file in a folder, all at once.
+// Save writes a text with its secrets to a file in a folder, all at once. It refuses the draft's own file if that has
+// changed on disk, and any other file that exists, with an error that is an fs.ErrExist. The file keeps its
+// mode. The text may have mistakes.
 func (d *Draft) Save(folder *os.Root, file string, t *jobtext.Text) error {
 	text, err := d.Reveal(t)
 	if err != nil {

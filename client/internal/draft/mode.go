@@ -29,7 +29,7 @@ func (d *Draft) exampleAddress(t *jobtext.Text, side, path string) plugins.Addre
 	return a
 }
 
-// Modes returns the modes that the writer has, and the one in effect.
+// Modes returns the modes that the writer has, and the one in effect. That is empty if the settings are those of none.
 func (d *Draft) Modes(t *jobtext.Text) (all []plugins.LoadMode, current plugins.LoadMode) {
 	modes, settings := d.modes(t), d.Side(t, "writer").Settings
 	written := plugins.Settings{}
@@ -121,11 +121,16 @@ func (d *Draft) KeySetting(t *jobtext.Text) string {
 	return ""
 }
 
-// SyncAbility says how a job can keep its tables current; see client.SyncAbility.
+// SyncAbility says how a job can keep its tables current.
 type SyncAbility struct {
-	IsSync                           bool
-	CanCompare, HasWays              bool
-	TakesOnlyLog                     bool
+	// IsSync says that the job is a sync, or that PreferSync can make it one when it has a target.
+	IsSync bool
+	// CanCompare says that the target can change single rows. HasWays says that SetWay works.
+	CanCompare, HasWays bool
+	// TakesOnlyLog says that no column can be such a way.
+	TakesOnlyLog bool
+	// ReplacesKeyless says that the target takes tables without a key, by sending all their rows. ComparesKeyless says that
+	// it then changes only those that differ.
 	ReplacesKeyless, ComparesKeyless bool
 }
 

@@ -23,7 +23,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Schemas lists the schemas in the database of the reader or the writer.
+// Schemas lists the schemas in the database of the reader or the writer. It returns none for a system without them.
 func (d *Draft) Schemas(ctx context.Context, t *jobtext.Text, side string) (names []string, _ error) {
 	if !strings.EqualFold(d.exampleAddress(t, side, "any/").Schema, "any") {
 		return nil, nil
@@ -60,11 +60,13 @@ func selectOnly(t *jobtext.Text, l *location.Location) error {
 	return jobedit.ReplaceRules(t, jobtext.Pairs{"match", match})
 }
 
-// TargetPlace is what the database or the folder of a target has; see client.TargetPlace.
+// TargetPlace is what the database or the folder of a target has.
 type TargetPlace struct {
-	Schema    string
-	Schemas   []string
-	Tables    []plugins.Table
+	// Schema is the one of Schemas that the job writes into; empty for that of the connection.
+	Schema  string
+	Schemas []string
+	Tables  []plugins.Table
+	// IsMissing says that the folder or the file does not exist yet.
 	IsMissing bool
 }
 

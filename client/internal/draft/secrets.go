@@ -14,7 +14,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 )
 
-// SetSecret sets a secret for the server that the text names now.
+// SetSecret sets a secret for the server that the text names now. A reference or a variable is written as it is. Any
+// other value goes into a new file in the folder secrets of the state folder, which only the user can read. The file
+// of a password that is replaced before Save is removed.
 func (d *Draft) SetSecret(t *jobtext.Text, path jobtext.Path, value string) error {
 	if slices.ContainsFunc(jobfile.ReferencesIn(value), d.env.IsStoredPassword) {
 		return apierror.Refusal(path.String(), "enter the password itself, or use the named connection", "this stored password belongs to another server")
@@ -38,7 +40,8 @@ func (d *Draft) SetSecret(t *jobtext.Text, path jobtext.Path, value string) erro
 	return nil
 }
 
-// ForgetPasswords removes the secrets of a reader or a writer if a change has given it another server.
+// ForgetPasswords removes the secrets of a reader or a writer if a change has given it another server. That does not
+// protect a job that takes its host from a variable: each value of the variable gets the password.
 func (d *Draft) ForgetPasswords(before, after *jobtext.Text) (removed bool, err error) {
 	old := map[string]jobfile.TextValue{}
 	for _, v := range d.survey(before.Bytes).Values {

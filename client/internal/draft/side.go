@@ -21,12 +21,16 @@ import (
 
 // In this package, side is "reader" or "writer".
 
-// Side is the reader or the writer of a jobtext.Text; see client.Side.
+// Side is the reader or the writer of a text.
 type Side struct {
+	// Plugin is empty if the text names none that exists. Connection is the name of its connection, or empty.
 	Plugin, Connection string
-	Settings           []plugins.Setting
-	LoginKeys          []string
-	CanList            bool
+	// Settings describes the plugin's settings, without those that the connection decides.
+	Settings []plugins.Setting
+	// LoginKeys are the settings that say where and how the plugin logs in.
+	LoginKeys []string
+	// CanList says that Draft.Tables and Draft.TestLogin work with the plugin.
+	CanList bool
 }
 
 func (d *Draft) plugin(t *jobtext.Text, side string) plugins.Plugin {
@@ -79,7 +83,8 @@ func placeExample(p plugins.Plugin) string {
 	return url[:max(strings.LastIndexByte(url, '/'), 0)]
 }
 
-// SetPlugin replaces the reader or the writer by one of a plugin, without settings.
+// SetPlugin replaces the reader or the writer by one of a plugin, without settings. A new writer needs an empty
+// target. The rules for tables are removed if a reader has no tables.
 func (d *Draft) SetPlugin(t *jobtext.Text, side, name string) error {
 	err := t.Set(jobtext.ContentPath(side), jobtext.Block{{Key: "name", Value: name}, {Key: "parameter", Value: jobtext.Object{}}})
 	switch {
@@ -93,7 +98,9 @@ func (d *Draft) SetPlugin(t *jobtext.Text, side, name string) error {
 	return nil
 }
 
-// SetLocation points the reader or the writer to a URL or a named connection, as copyjob.Options has them.
+// SetLocation points the reader or the writer to a URL or a named connection, as copyjob.Options has them. The old login
+// is removed. If the plugin stays the same, so do its other settings. Otherwise a new target must be empty.
+// password may be empty. After an error the text may be partly changed.
 func (d *Draft) SetLocation(t *jobtext.Text, side, where, password string) (err error) {
 	defer func() {
 		if _, isPublic := errors.AsType[*apierror.Error](err); !isPublic {
@@ -158,12 +165,12 @@ func replaceLogin(t *jobtext.Text, l *location.Location, isWhole bool) error {
 	return err
 }
 
-// Tables lists the tables of the reader in a schema, or in its own.
+// Tables lists the tables of the reader in a schema, or in its own. The rest of the job may be missing.
 func (d *Draft) Tables(ctx context.Context, t *jobtext.Text, schema string) ([]plugins.Table, error) {
 	return d.listTables(ctx, t, "reader", schema)
 }
 
-// TestLogin logs in to the server of the reader or the writer.
+// TestLogin logs in to the server of the reader or the writer. It returns the number of a reader's tables, or -1.
 func (d *Draft) TestLogin(ctx context.Context, t *jobtext.Text, side string) (tables int, err error) {
 	if side == "reader" {
 		list, err := d.Tables(ctx, t, jobedit.SourceSchema(t))

@@ -53,7 +53,7 @@ func (e *RuleEditor) SelectFuture(selects bool) error {
 	return cmp.Or(e.leaveFuture(), e.Select(labelsOf(all, tables.Assigned.IsSelected)))
 }
 
-// SelectAll selects or leaves out all tables, also future ones, by the pattern "*".
+// SelectAll selects or leaves out all tables, also future ones, by the pattern "*". It selects no views.
 func (e *RuleEditor) SelectAll(selects bool) error {
 	_, all, err := e.find(nil)
 	if err != nil {

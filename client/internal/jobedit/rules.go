@@ -16,11 +16,13 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/naming"
 )
 
-// RuleEditor changes the rules in a text; see client.RuleEditor.
+// RuleEditor changes the rules in a text. It adds and removes names of tables, but leaves the patterns and the settings
+// of rules as they are. After an error the text may be half changed.
 type RuleEditor struct {
 	Text      *jobtext.Text
 	Catalogue *outline.Catalogue
-	Load      func() (*outline.Outline, error)
+	// Load reads the text. It is called again after changes.
+	Load func(*jobtext.Text) (*outline.Outline, error)
 
 	rules []job.Rule
 }
@@ -29,7 +31,7 @@ func rulePath(i int) jobtext.Path { return jobtext.ContentPath("tables", i) }
 
 // find returns the tables with these labels, as the text now assigns them.
 func (e *RuleEditor) find(labels []string) (found, all []tables.Assigned, err error) {
-	o, err := e.Load()
+	o, err := e.Load(e.Text)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -273,7 +275,8 @@ func (e *RuleEditor) selectTables(labels []string) error {
 	return err
 }
 
-// Deselect makes the job leave out the tables with these labels.
+// Deselect makes the job leave out the tables with these labels. A rule with settings stays and becomes optional, so
+// that a table has its masks again when it is selected again.
 func (e *RuleEditor) Deselect(labels []string) error {
 	found, err := e.unname(labels, func(r job.Rule) bool { return !r.Skip && !hasSettings(r) })
 	if err != nil {
@@ -299,7 +302,8 @@ func (e *RuleEditor) Deselect(labels []string) error {
 	}))
 }
 
-// AddPattern adds a rule for a list of names and patterns, as copyjob.Options.Tables has them.
+// AddPattern adds a rule for a list of names and patterns, as copyjob.Options.Tables has them. One that skips comes
+// before all rules that it would otherwise follow in vain. One that selects comes last.
 func (e *RuleEditor) AddPattern(list string, skips bool) error {
 	_, _, err := e.find(nil)
 	if err != nil {
@@ -331,7 +335,8 @@ func (e *RuleEditor) RemoveRule(index int) error {
 	return e.requiring(func() error { return e.Text.Remove(rulePath(index)) })
 }
 
-// OwnRule returns the index of a rule for this table alone, or for the tables that are merged with it.
+// OwnRule returns the index of a rule for this table alone, or for the tables that are merged with it. If there is none,
+// it adds one with the settings that the table has, before the rule that takes it.
 func (e *RuleEditor) OwnRule(label string) (int, error) {
 	found, all, err := e.find([]string{label})
 	if err != nil {

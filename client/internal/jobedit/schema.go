@@ -13,7 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/naming"
 )
 
-// SourceSchema returns the schema that the last rule names plainly.
+// SourceSchema returns the schema that the last rule names plainly. It is empty for that of the connection.
 func SourceSchema(t *jobtext.Text) string {
 	last := t.Get(jobtext.ContentPath("tables")).Len() - 1
 	if schema := t.Text(rulePath(last).To("schema")); !copyjob.IsPattern(schema) && !strings.Contains(schema, "${") {
@@ -22,7 +22,7 @@ func SourceSchema(t *jobtext.Text) string {
 	return ""
 }
 
-// SelectSchema replaces the rules by one for all tables of a schema.
+// SelectSchema replaces the rules by one for all tables of a schema. It refuses to drop masks and filters.
 func SelectSchema(t *jobtext.Text, schema string) error {
 	rule := jobtext.Pairs{"match", job.MatchAll}
 	if schema != "" {

@@ -42,7 +42,7 @@ func SetKey(t *jobtext.Text, rule int, setting string, columns []string) error {
 	return cmp.Or(t.Remove(writer.To(setting)), t.RemoveEmpty(rulePath(rule).To("writer")))
 }
 
-// FieldType returns the type that a rule or the job gives a column of a file; "" if weft infers it.
+// FieldType returns the type that a rule or the job gives a column of a file; "" if weft infers it. The rule -1 is the job.
 func FieldType(t *jobtext.Text, rule int, column string) string {
 	return t.Text(fieldTypesOf(t, rule).To(column))
 }
@@ -71,7 +71,7 @@ func SetFieldType(t *jobtext.Text, rule int, column, name string) (err error) {
 	return cmp.Or(t.Remove(types.To(column)), t.RemoveEmpty(types), t.RemoveEmpty(rulePath(rule).To("reader")))
 }
 
-// Growth returns the column by which the tables of a rule are read incrementally, or "".
+// Growth returns the column by which the tables of a rule are read incrementally, or "". The rule -1 is the job.
 func Growth(t *jobtext.Text, rule int) string {
 	if n := t.Get(rulePath(rule).To("reader", jobtext.GrowthKey)); n != nil {
 		if n.Kind == jsontree.Null {
@@ -82,7 +82,7 @@ func Growth(t *jobtext.Text, rule int) string {
 	return t.Text(jobtext.ContentPath("reader", "parameter", jobtext.GrowthKey))
 }
 
-// SetGrowth makes the tables of a rule incremental, or full if column is empty.
+// SetGrowth makes the tables of a rule incremental, or full if column is empty. The rule -1 is the job.
 func SetGrowth(t *jobtext.Text, rule int, column string) error {
 	path := rulePath(rule).To("reader", jobtext.GrowthKey)
 	if rule < 0 {
@@ -113,7 +113,7 @@ func ReaderSetting(t *jobtext.Text, rule int, key string) string {
 	return cmp.Or(t.Text(rulePath(rule).To("reader", key)), t.Text(jobtext.ContentPath("reader", "parameter", key)))
 }
 
-// SetReaderSetting gives the tables of a rule a setting of their own.
+// SetReaderSetting gives the tables of a rule a setting of their own. An empty value removes it.
 func SetReaderSetting(t *jobtext.Text, rule int, key, value string) error {
 	reader := rulePath(rule).To("reader")
 	if value == "" {

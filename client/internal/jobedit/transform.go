@@ -6,32 +6,36 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/outline"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/transform/expr"
 )
 
-// ColumnEdit is what a transform says about one column, with its variables unexpanded; see client.ColumnEdit.
+// ColumnEdit is what a transform says about one column, with its variables unexpanded.
 type ColumnEdit struct {
+	// Expression replaces the values, and NewName the name. Both may be empty.
 	Expression, NewName string
 	Dropped             bool
 }
 
-// TransformEditor reads and changes one transform in a text; see client.TransformEditor.
+// TransformEditor reads and changes one transform in a text.
 type TransformEditor struct {
 	text  *jobtext.Text
 	path  jobtext.Path
 	exact map[string]bool // the names of the columns that the transform gets
 }
 
-// Transform returns the editor for the transform of a rule, or for that of the job if rule is -1. columns names those
+// Transform returns the editor for the transform of a rule, or for that of the job if rule is -1. m has the columns
 // that the transform gets.
-func Transform(t *jobtext.Text, rule int, columns []string) *TransformEditor {
+func Transform(t *jobtext.Text, rule int, m *outline.ColumnMap) *TransformEditor {
 	e := &TransformEditor{text: t, path: rulePath(rule).To("transform"), exact: make(map[string]bool)}
 	if rule < 0 {
 		e.path = jobtext.ContentPath("transform")
 	}
-	for _, name := range columns {
-		e.exact[jobtext.Literal(name)] = true
+	for _, c := range m.Columns {
+		if c.Source != nil {
+			e.exact[jobtext.Literal(c.Source.Name)] = true
+		}
 	}
 	return e
 }
@@ -82,7 +86,7 @@ func (e *TransformEditor) pathOf(part, column string) jobtext.Path {
 	return e.path.To(part, names[i])
 }
 
-// Column returns what the transform says about a column.
+// Column returns what the transform says about a column. The name is written as in a job; see Literal.
 func (e *TransformEditor) Column(name string) ColumnEdit {
 	return ColumnEdit{e.text.Text(e.pathOf("columns", name)), e.text.Text(e.pathOf("rename", name)), e.isListed("drop", name) || e.omits(name)}
 }
@@ -108,7 +112,7 @@ func (e *TransformEditor) updateKeep(name string, to ColumnEdit) error {
 	return nil
 }
 
-// SetColumn changes what the transform says about a column.
+// SetColumn changes what the transform says about a column. A dropped one loses its expression and its new name.
 func (e *TransformEditor) SetColumn(name string, to ColumnEdit) error {
 	if err := e.updateKeep(name, to); err != nil {
 		return err
@@ -126,7 +130,7 @@ func (e *TransformEditor) SetColumn(name string, to ColumnEdit) error {
 // Filter returns the condition for rows.
 func (e *TransformEditor) Filter() string { return e.text.Text(e.path.To("where")) }
 
-// SetFilter changes the condition for rows.
+// SetFilter changes the condition for rows. An empty one keeps all.
 func (e *TransformEditor) SetFilter(condition string) error {
 	return e.set(e.path.To("where"), condition)
 }
@@ -141,12 +145,13 @@ func (e *TransformEditor) set(path jobtext.Path, value string) error {
 	return cmp.Or(e.text.Remove(path), e.text.RemoveEmpty(path[:len(path)-1]), e.text.RemoveEmpty(e.path))
 }
 
-// Mask is a usual way to hide the values of a column; see client.Mask.
+// Mask is a usual way to hide the values of a column. Kind is all, last, first, sha256, md5, hmac, unique or null.
+// Key names the key of hmac and unique.
 type Mask struct {
 	Kind, Key, Expression string
 }
 
-// Masks returns the usual masks for a column.
+// Masks returns the usual masks for a column. keys are those of the job.
 func Masks(column string, keys []string) []Mask {
 	if e, err := expr.Parse(column); err != nil || strings.ContainsAny(column, "` ") {
 		column = expr.Quote(column)

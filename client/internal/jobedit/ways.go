@@ -32,7 +32,7 @@ func waysOf(t *jobtext.Text) (entries []string) {
 	return entries
 }
 
-// Way returns how a sync finds the changes of a table.
+// Way returns how a sync finds the changes of a table. names are its names, and growing its columns that may grow.
 func Way(t *jobtext.Text, names, growing []string) string {
 	settings := rowsync.RecentSettings{By: waysOf(t)}
 	if settings.UsesLog(names) {
@@ -46,7 +46,8 @@ func Way(t *jobtext.Text, names, growing []string) string {
 	return cmp.Or(column, WayCompare)
 }
 
-// SetWay says how a sync finds the changes of one table.
+// SetWay says how a sync finds the changes of one table. With its first column a job also gets a daily comparison,
+// which finds the deleted rows.
 func SetWay(t *jobtext.Text, table, way string) error {
 	prefix := jobtext.Literal(table) + "."
 	entries := slices.DeleteFunc(waysOf(t), func(entry string) bool {
@@ -78,7 +79,8 @@ func setWays(t *jobtext.Text, entries []string) (err error) {
 // UsesLog reports whether a sync takes the changes of some table from the log of its source.
 func UsesLog(t *jobtext.Text) bool { return rowsync.RecentSettings{By: waysOf(t)}.HasLog() }
 
-// SetUsesLog lets a sync take the changes of its tables from the log.
+// SetUsesLog lets a sync take the changes of its tables from the log. Tables that have a way of their own keep it.
+// With false, no table uses the log.
 func SetUsesLog(t *jobtext.Text, uses bool) error {
 	entries := slices.DeleteFunc(waysOf(t), func(entry string) bool {
 		return entry == WayCompare || rowsync.RecentSettings{By: []string{entry}}.HasLog()

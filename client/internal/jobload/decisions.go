@@ -29,26 +29,42 @@ const (
 var permissions = map[plugins.RemedyKind]SyncPermission{remedy.TakeOver.Kind: PermitTakeOver, remedy.AllowMassDelete.Kind: PermitMassDelete,
 	remedy.ReplaceOldDay.Kind: PermitOldDay, remedy.Prune.Kind: PermitPrune}
 
-// RemedyOfRunIn returns the first flags of a hint that stand side by side, and that concern one new run.
-func RemedyOfRunIn(hint plugins.Advice) (words string, permitted []SyncPermission, rebuild []string) {
+// RemedyOfRun is what a hint proposes for one run of the unchanged job.
+type RemedyOfRun struct {
+	// Words are its flags, as the hint spells them.
+	Words string
+	// Permissions are for [Job.WithPermission], and Rebuild for [Job.WithRebuild].
+	Permissions []SyncPermission
+	Rebuild     []string
+}
+
+// RemedyOfRunIn returns the first flags of a hint that stand side by side, and that concern one new run. It returns nil if there
+// are none. Later ones are a last resort, or have a condition.
+func RemedyOfRunIn(hint plugins.Advice) *RemedyOfRun {
+	var found RemedyOfRun
+parts:
 	for _, part := range hint.Parts() {
 		r := remedy.Remedy(part.Remedy)
 		switch p := permissions[r.Kind]; {
 		case p != "" && r.Run == "":
-			permitted = append(permitted, p)
+			found.Permissions = append(found.Permissions, p)
 		case r.Is(remedy.Rebuild) && r.Value != "":
-			rebuild = append(rebuild, r.Value)
-		case words == "":
+			found.Rebuild = append(found.Rebuild, r.Value)
+		case found.Words == "":
 			continue
 		case part.Text != " ":
-			return strings.TrimSpace(words), permitted, rebuild
+			break parts
 		}
-		words += part.Text
+		found.Words += part.Text
 	}
-	return strings.TrimSpace(words), permitted, rebuild
+	if found.Words = strings.TrimSpace(found.Words); found.Words == "" {
+		return nil
+	}
+	return &found
 }
 
-// WithPermission returns a copy of the job in which every table that syncs has a permission.
+// WithPermission returns a copy of the job in which every table that syncs has a permission. The copy does not
+// repeat itself, because the guard would stay off in all rounds.
 func (j *Job) WithPermission(p SyncPermission) (*Job, error) {
 	if known := slices.Sorted(maps.Values(permissions)); !slices.Contains(known, p) {
 		return nil, apierror.From(apierror.Usage("permission "+string(p), "", "want one of %v", known), nil)
@@ -100,7 +116,8 @@ func mayRemoveRows(registry *plugins.Registry, spec *job.Spec) bool {
 	return err != nil || removal.Extent != "" || spec.HasTables()
 }
 
-// WithRebuild returns a copy of the job that builds these tables anew.
+// WithRebuild returns a copy of the job that builds these tables anew. The copy does not repeat itself, because a
+// repeated run of the job may still be active.
 func (j *Job) WithRebuild(tables ...string) *Job {
 	once := *j
 	once.Spec = new(*j.Spec)

@@ -23,30 +23,52 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Options say how a job file is read; see client.LoadOptions.
+// Options say how a job file is read.
 type Options struct {
-	Text                      []byte
-	Name                      string
-	Params                    map[string]string
-	Now                       time.Time
-	PlannedTime               time.Time
-	PreviousStart             time.Time
-	Dialect                   plugins.Dialect
-	Strict                    bool
-	Poll                      bool
-	MayPoll                   bool
-	From, Until               string
-	AcceptDeleted             bool
-	Rebuild                   []string
-	Prune                     bool
+	// Text, if not nil, is the content of the file. The file name then only names the job.
+	Text []byte
+	// Name, if set, is the name of the job.
+	Name string
+	// Params are the values of the job's variables. ${today}, ${yesterday} and ${now} in a value are resolved as in the job.
+	Params map[string]string
+	// Now, if set, is the time of ${now}. Its day in its own time zone is ${today}.
+	Now time.Time
+	// PlannedTime, if set, takes the place of the clock. Its day in the job's time zone is ${today}. Now overrides it.
+	PlannedTime time.Time
+	// PreviousStart is the time of ${previousStart}. A job with that variable loads without it, but does not start.
+	PreviousStart time.Time
+	// Dialect says whose rules the file follows. By default it is detected.
+	Dialect plugins.Dialect
+	// Strict treats warnings and secrets in clear text as errors.
+	Strict bool
+	// Poll repeats a polling job of FlinkX or ChunJun at its pollingInterval, until the run is killed.
+	Poll bool
+	// MayPoll is Poll for a job that may also have no polling.
+	MayPoll bool
+	// From and Until back-fill an incremental job. It reads the rows above From, up to and including Until,
+	// and keeps its position.
+	From, Until string
+	// AcceptDeleted says that the rows which a back-fill or start.Options.Again would write twice were removed
+	// from the target.
+	AcceptDeleted bool
+	// Rebuild names tables that a sync or a replacing copy builds anew; "*" is all. Prune drops the tables and columns
+	// that the source has lost. Both add to the job's settings of these names.
+	Rebuild []string
+	Prune   bool
+	// AllowMassDelete and TakeOver lift these guards of a sync. OnGap is compare for a sync, and restart or skip for a
+	// history. A job with one of them runs once, also if it has the setting every.
 	AllowMassDelete, TakeOver bool
 	OnGap                     string
-	ReplaceOldDay             bool
-	Secrets                   map[string]string
-	Argument                  string
+	// ReplaceOldDay lets a sync replace the snapshot of a day although it has written a later one.
+	ReplaceOldDay bool
+	// Secrets are values for ${env:NAME} in the job's secrets, such as passwords that the user has typed. They
+	// override the environment.
+	Secrets map[string]string
+	// Argument stands for the file in the commands that hints name. The default is its name.
+	Argument string
 }
 
-// Job is a job file without mistakes; see client.Job.
+// Job is a job file without mistakes. It can be checked, planned and started many times.
 type Job struct {
 	Name        string
 	Diagnostics []diag.Diagnostic
@@ -64,7 +86,8 @@ type Job struct {
 	ClockDates []string
 }
 
-// Load reads a job file of weft, FlinkX or DataX.
+// Load reads a job file of weft, FlinkX or DataX. It connects to nothing and resolves no secrets. If the file
+// has mistakes, Error.Diagnostics lists them all.
 func Load(env *operation.Env, file string, o Options) (*Job, error) { return load(env, file, o, false) }
 
 // LoadScheduled reads a job file as the start of a schedule does; see jobfile.Options.IsScheduled.
@@ -106,7 +129,7 @@ func load(env *operation.Env, file string, o Options, isScheduled bool) (*Job, e
 	j.Spec.Setting.Rebuild = append(j.Spec.Setting.Rebuild, o.Rebuild...)
 	j.Spec.Setting.Prune = j.Spec.Setting.Prune || o.Prune
 	if j.Spec.IsDataOnly() && (j.Spec.Setting.Prune || len(j.Spec.Setting.Rebuild) > 0) {
-		return nil, apierror.Usage("--data-only", "remove --prune and --rebuild. The migrations of the application change its tables", "it changes no definition")
+		return nil, apierror.Refusal("--data-only", "remove --prune and --rebuild. The migrations of the application change its tables", "it changes no definition")
 	}
 	if o.Argument != "" {
 		j.Spec.Arguments = o.Argument + strings.TrimPrefix(j.Spec.Arguments, job.ShellWord(file))
@@ -124,7 +147,8 @@ func load(env *operation.Env, file string, o Options, isScheduled bool) (*Job, e
 	return j, nil
 }
 
-// WithTable returns the job for some of its many tables: a name, or a pattern as in a rule.
+// WithTable returns the job for some of its many tables: a name, or a pattern as in a rule. Check, Plan and the calls
+// for positions then cover only these tables. Start refuses such a job.
 func (j *Job) WithTable(pattern string) *Job {
 	some := *j
 	some.Table = pattern
@@ -153,4 +177,10 @@ func CheckBuilt(env *operation.Env, file string, text []byte, params map[string]
 		return &backend.DiagnosticsError{What: file, List: found}
 	}
 	return nil
+}
+
+// MarkNew says that a job file was just created. The runs of a deleted job with that file name then do not count as its
+// own. In the folder of a team, the server decides that.
+func MarkNew(env *operation.Env, file string) error {
+	return apierror.From(identity.Begin(env.StateDir, file), nil)
 }

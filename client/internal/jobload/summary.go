@@ -15,16 +15,21 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Summary is what a list shows of a job file; see client.JobSummary.
+// Summary is what a list shows of a job file.
 type Summary struct {
-	Name           string
+	Name string
+	// Source and Target are the names of connections, or else of plugins.
 	Source, Target string
-	From, To       route.Endpoint
-	Route          string
-	MayAppend      bool
-	Mistakes       int
-	NeedsParams    bool
-	Streams        []Stream
+	// From and To are empty if the job cannot be loaded.
+	From, To route.Endpoint
+	// Route names both with the selected tables, and has a star for each date. It is then empty too.
+	Route string
+	// MayAppend says that no setting is known to keep a second run from adding the same rows again.
+	MayAppend bool
+	// Mistakes counts the errors of the file. NeedsParams says that a variable has no value, which is no mistake.
+	Mistakes    int
+	NeedsParams bool
+	Streams     []Stream
 }
 
 // SummaryOf describes a loaded job. It leaves out Source and Target, which only its text has.
@@ -34,7 +39,7 @@ func SummaryOf(env *operation.Env, j *Job) Summary {
 	return o
 }
 
-// Summarize describes a job file, also one with mistakes.
+// Summarize describes a job file, also one with mistakes. It returns nil for a text that is not meant as a job.
 func Summarize(env *operation.Env, file string, text []byte) *Summary {
 	tree, marks := text, []string{`"job"`, `"content"`}
 	if plain := diag.PlainText(text); yamltext.IsYAML(plain) {

@@ -12,7 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
-// Text is the text of a job file that is being edited; see client.JobText.
+// Text is the text of a job file that is being edited. A change replaces only a piece of it, so comments,
+// variables, unknown keys and the layout stay. It is not safe for concurrent use.
 type Text struct {
 	Bytes []byte
 	Root  *jsontree.Node
@@ -31,7 +32,7 @@ func ContentPath(steps ...any) Path { return Path{"job", "content", 0}.To(steps.
 // SettingPath returns a path in job.setting.
 func SettingPath(steps ...any) Path { return Path{"job", "setting"}.To(steps...) }
 
-// New reads a text.
+// New reads a text. It may have mistakes.
 func New(text string) *Text {
 	t := &Text{Bytes: []byte(text)}
 	var problems []jsontree.Problem
@@ -43,7 +44,7 @@ func New(text string) *Text {
 // String returns the text.
 func (t *Text) String() string { return string(t.Bytes) }
 
-// IsValid reports whether the text is a JSON object without duplicate keys.
+// IsValid reports whether the text is a JSON object without duplicate keys. Otherwise every change is refused.
 func (t *Text) IsValid() bool { return t.valid }
 
 // IsYAML reports whether the text is YAML, which can be changed only as text.
@@ -52,7 +53,7 @@ func (t *Text) IsYAML() bool { return yamltext.IsYAML(t.Bytes) }
 // IsNative reports whether the job is in weft's own dialect.
 func (t *Text) IsNative() bool { return t.Root.Get("weft") != nil }
 
-// Get returns a value, or nil.
+// Get returns a value, or nil. A change does not update it.
 func (t *Text) Get(path Path) *jsontree.Node {
 	if n, rest := t.nearest(path); len(rest) == 0 {
 		return n
@@ -60,7 +61,7 @@ func (t *Text) Get(path Path) *jsontree.Node {
 	return nil
 }
 
-// Text returns a string, a number, true or false as text.
+// Text returns a string, a number, true or false as text. It is empty for anything else.
 func (t *Text) Text(path Path) string {
 	if n := t.Get(path); n != nil {
 		return n.Text
@@ -100,7 +101,8 @@ func indexOf(n *jsontree.Node, step any) int {
 	return slices.IndexFunc(n.Members, func(m jsontree.Member) bool { return m.Key == step })
 }
 
-// Set replaces or adds a value, and the objects and lists above it.
+// Set replaces or adds a value, and the objects and lists above it. value is Pairs, Raw, or what
+// encoding/json takes. The index after the last one adds an element.
 func (t *Text) Set(path Path, value any) error {
 	if raw, isRaw := value.(Raw); isRaw && New(`{"": [`+string(raw)+"]}").Get(Path{""}).Len() != 1 {
 		return refuseEdit(path, "the new value is not one JSON value")

@@ -15,16 +15,19 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Entry is one thing in a database, a folder or a workbook; see client.Entry.
+// Entry is one thing in a database, a folder or a workbook.
 type Entry struct {
-	Name  string
-	Kind  string
-	Rows  int64
-	Bytes int64
+	// Name is that of a file with its extension.
+	Name string `json:"name"`
+	// Kind is table, view, schema, file, folder or sheet. Some systems have further kinds, such as partition.
+	Kind string `json:"kind"`
+	// Rows is an estimate, and so is Bytes for a table. They are -1 if unknown.
+	Rows  int64 `json:"rows"`
+	Bytes int64 `json:"bytes"`
 }
 
-// List returns the tables and schemas of a database, the files and folders of a folder or a pattern, or the sheets of a
-// workbook.
+// List returns the tables and schemas of a database, the files and folders of a folder or a pattern, or the sheets of a workbook.
+// It leaves out hidden files and weft's own tables, as a copy does.
 func (l *Look) List(ctx context.Context) ([]Entry, error) {
 	s := l.built.From
 	paths, _ := s.Settings["path"].([]string)

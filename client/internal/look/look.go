@@ -21,15 +21,17 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Options are the arguments and flags of weft ls, weft describe and weft head; see client.LookOptions.
+// Options are the arguments and flags of weft ls, weft describe and weft head. They mean what they do in copyjob.Options.
 type Options struct {
 	Source, Query, Where string
 	Reader, Keep, Rename []string
 	Params, Files        map[string]string
 }
 
-// Look reads a source without a run; see client.Look.
+// Look reads a source without a run. Its methods change nothing, and each takes at most timeout.call.
 type Look struct {
+	// Passwords are those that the source needs. Secrets has the values of those that the environment lacks, by their
+	// variables.
 	Passwords []connect.Password
 	Secrets   map[string]string
 
@@ -42,7 +44,7 @@ type Look struct {
 // lookFile is the file name of a Look's job in diagnostics.
 const lookFile = "source"
 
-// New prepares a look at a source.
+// New prepares a look at a source. If a password is missing and the server may not need one, it tries to log in without it.
 func New(ctx context.Context, env *operation.Env, o Options) (_ *Look, err error) {
 	op := env.Begin("")
 	defer op.End(&err)
@@ -76,7 +78,7 @@ func (l *Look) outline(rest ...jobtext.Member) (*outline.Outline, error) {
 	content := append(jobtext.Object{{Key: "reader", Value: b.From.Object()}}, rest...)
 	text, err := jobtext.File("look", nil, content)
 	if err != nil {
-		return nil, err
+		return nil, apierror.From(err, nil)
 	}
 	reading, err := outline.Load(b.Env, lookFile, jobload.Options{Text: text, Params: b.Params, Secrets: l.Secrets})
 	if err == nil {
@@ -94,13 +96,17 @@ func (l *Look) tableOutline() (*outline.Outline, error) {
 	return l.outline(b.TransformAndRules()...)
 }
 
-// Description has the columns of a table; see client.Description.
+// Description has the columns of a table. Those of a text file have the types that weft infers.
 type Description struct {
-	Columns   []plugins.Column
-	Key       []string
-	Comments  map[string]string
-	Remarks   []operation.Remark
-	LoadFlags []string
+	// Columns describes each column of the table or the file.
+	Columns []plugins.Column `json:"columns"`
+	// Key is the primary key. Comments has those of the columns, by their names.
+	Key      []string          `json:"key,omitempty"`
+	Comments map[string]string `json:"comments,omitempty"`
+	// Remarks say what the reader has inferred, and where it has doubts.
+	Remarks []operation.Remark `json:"remarks"`
+	// LoadFlags are the flags with which weft copy reads a file in the same way. They include the guesses that Remarks name.
+	LoadFlags []string `json:"load_flags,omitempty"`
 }
 
 // Describe returns the columns of a table, a query, a file, or the files of a folder.
@@ -163,13 +169,18 @@ func (d *Description) define(ctx context.Context, source plugins.Definer) error 
 	return nil
 }
 
-// Head has the first rows of a table; see client.Head.
+// Head has the first rows of a table.
 type Head struct {
-	Columns   []plugins.Column
-	Rows      [][]*string
-	Dirty     []string
-	Remarks   []operation.Remark
-	LoadFlags []string
+	// Columns describes the values of each row, in their order.
+	Columns []plugins.Column `json:"columns"`
+	// Rows has the values as texts. A nil value is NULL.
+	Rows [][]*string `json:"rows"`
+	// Dirty says for each row that cannot be read why that is so. These rows count, but are not in Rows.
+	Dirty []string `json:"dirty,omitempty"`
+	// Remarks are those of a Description.
+	Remarks []operation.Remark `json:"remarks"`
+	// LoadFlags are the flags with which weft copy reads a file in the same way. They include the guesses that Remarks name.
+	LoadFlags []string `json:"load_flags,omitempty"`
 }
 
 // The limits of Look.Head, which holds its rows in memory.
@@ -178,7 +189,7 @@ const (
 	maxHeadBytes = 64 << 20
 )
 
-// Head returns up to 10,000 first rows.
+// Head returns up to 10,000 first rows. It stops earlier, with a remark, when they have 64 MiB.
 func (l *Look) Head(ctx context.Context, rows int) (*Head, error) {
 	if rows < 1 || rows > maxHeadRows {
 		return nil, apierror.From(apierror.Usage("-n", "weft copy SOURCE - --limit N prints any number of rows", "want 1 to %d rows, not %d", maxHeadRows, rows), nil)

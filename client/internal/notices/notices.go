@@ -21,17 +21,23 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
-// Receiver describes a receiver of notices; see client.NoticeReceiver.
+// Receiver describes a receiver of notices. It has no secret.
 type Receiver struct {
-	Name   string
-	Format string
-	To     string
-	Events []string
-	InJob  bool
-	Error  string
+	// Name is the key of the receiver in the setting notices.
+	Name string `json:"name"`
+	// Format is webhook, slack, dingtalk, feishu, wecom or mail.
+	Format string `json:"format"`
+	// To has the addresses of mail, the host of a webhook, or the reference to a secret URL.
+	To string `json:"to"`
+	// Events are some of failure, recovery, dirty, drift and schema.
+	Events []string `json:"events"`
+	// InJob is false for a receiver of a site file.
+	InJob bool `json:"in_job"`
+	// Error says why a test has not reached the receiver.
+	Error string `json:"error,omitempty"`
 }
 
-// Receivers lists who gets the notices of a job.
+// Receivers lists who gets the notices of a job. With nil it lists the receivers of the site.
 func Receivers(env *operation.Env, j *jobload.Job) []Receiver {
 	list, own := []Receiver{}, specOrEmpty(j).Notices
 	for _, r := range job.ReceiversOf(env.Config.Site.Notices, own) {
@@ -74,6 +80,7 @@ func Test(ctx context.Context, env *operation.Env, j *jobload.Job) []Receiver {
 }
 
 // NotifyFailure sends the notices of a job file that a program cannot start, for example because Load refuses it.
+// Start sends its own. The job's receivers are used as far as they can be read.
 func NotifyFailure(ctx context.Context, env *operation.Env, file string, params map[string]string, on operation.Backend, cause error) {
 	var spec *job.Spec
 	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() { // a pipe cannot be read again

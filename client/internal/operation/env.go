@@ -18,27 +18,47 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/backend/local"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 )
 
-// Options configure an Env; see client.Options.
+// Options configure a Client. With the zero value it behaves like the command weft without flags, but
+// cannot submit to YARN; see Program.
 type Options struct {
-	Environ                      []string
-	Defines                      []string
-	StateDir                     string
+	// Environ replaces the environment of the process. It names the site's files and the cluster, and has
+	// the values of ${env:NAME}.
+	Environ []string
+	// Defines change site settings, each as "section.key=value".
+	Defines []string
+	// StateDir is the folder of local runs and their positions; default ~/.weft. It may be on an object store,
+	// such as s3://bucket/weft.
+	StateDir string
+	// Principal and Keytab log in to Kerberos. The default is that of the site, or the ticket of kinit.
+	// ProxyUser is the user to act for.
 	Principal, Keytab, ProxyUser string
-	Plugins                      []plugins.Plugin
-	Program                      string
-	Printed                      io.Writer
-	Notify                       func(backend.Event)
-	Log                          slog.Handler
-	OnSecret                     func(secret string)
+	// Plugins are added to the built-in ones.
+	Plugins []plugins.Plugin
+	// Program is the file that the nodes of a cluster and detached runs execute. It is weft, or a program that calls
+	// cli.Main with the same Plugins. It must be built for this machine, from the same version of weft.
+	Program string
+	// Printed gets the rows of jobs that print them. By default they are discarded. Runs take
+	// turns, and write whole lines.
+	Printed io.Writer
+
+	// The following are called by several goroutines, and must return soon.
+
+	// Notify gets the events of all calls and runs.
+	Notify func(backend.Event)
+	// Log gets the log records of all levels, without secrets.
+	Log slog.Handler
+	// OnSecret gets each secret before weft uses it, so that the program can keep it out of its own output.
+	OnSecret func(secret string)
 }
 
-// Env is what all calls of one client.Client share: the site settings, the plugins and the state folder.
+// Env is what all calls of one command, server or client.Client share: the site settings, the plugins and the state folder.
 type Env struct {
 	Config      backend.Config
 	StateDir    string
@@ -118,4 +138,13 @@ func (env *Env) UserName() string {
 		return u.Username
 	}
 	return ""
+}
+
+// Plugins describes the built-in plugins and those of the options, with all their settings, by name.
+func (env *Env) Plugins() []plugins.Description {
+	var list []plugins.Description
+	for _, p := range env.Registry.List() {
+		list = append(list, jsonconfig.DescribePlugin(p))
+	}
+	return list
 }

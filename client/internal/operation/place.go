@@ -32,10 +32,11 @@ type Place struct {
 // Clusters are the back ends beside Local.
 var Clusters = map[Backend]backend.Cluster{YARN: yarn.Cluster{}, Kubernetes: kubernetes.Cluster{}}
 
-// Cluster returns the back end that the site setting cluster names: YARN or Kubernetes.
+// Cluster returns the back end that the site setting cluster names: YARN or Kubernetes. Calls that name no back end ask this one
+// beside Local.
 func (env *Env) Cluster() Backend { return Backend(env.Config.Site.Cluster) }
 
-// HasCluster reports whether the site is configured for that cluster.
+// HasCluster reports whether the site is configured for that cluster. It connects to nothing.
 func (env *Env) HasCluster() bool {
 	op := env.Begin("")
 	defer op.Close()

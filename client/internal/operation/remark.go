@@ -5,14 +5,20 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Remark is what a plugin says about a plan; see client.Remark.
+// Remark is what a plugin says about a plan. Grade is OK, NOTE, WARN or FAIL, and Key names a setting.
 type Remark struct {
-	Grade  string
-	Key    string
-	Text   string
-	Hint   string
-	Advice plugins.Advice
-	Reason plugins.Reason
+	// Grade is OK, NOTE, WARN or FAIL.
+	Grade string `json:"grade"`
+	// Key names the setting that it is about.
+	Key string `json:"key,omitempty"`
+	// Text is the remark itself.
+	Text string `json:"message"`
+	// Hint says what to do.
+	Hint string `json:"hint,omitempty"`
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice `json:"advice,omitzero"`
+	// Reason tells the kind of some remarks.
+	Reason plugins.Reason `json:"reason,omitempty"`
 }
 
 // Remarks returns findings without secrets, and with their hints in the words of the front end.

@@ -17,13 +17,13 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// Catalogue has the tables of a source, as they were at one time; see client.Catalogue.
+// Catalogue has the tables of a source, as they were at one time. It serves all outlines with the same SourceID.
 type Catalogue struct {
 	Listed   time.Time
 	BySchema map[string][]plugins.Table
 }
 
-// ListCatalogue lists the schemas that the rules of an outline name, or else that of its connection.
+// ListCatalogue lists the schemas that the rules of an outline name, or else that of its connection. It changes nothing.
 func ListCatalogue(ctx context.Context, env *operation.Env, d *Outline) (*Catalogue, error) {
 	found := &Catalogue{Listed: time.Now(), BySchema: make(map[string][]plugins.Table)}
 	err := Ask(ctx, env, d, "list tables", 0, func(ctx context.Context, op *operation.Op, open *job.Spec) (err error) {
@@ -40,27 +40,34 @@ func ListCatalogue(ctx context.Context, env *operation.Env, d *Outline) (*Catalo
 	return found, nil
 }
 
-// Tables applies the rules of an outline, without I/O.
+// Tables applies the rules of an outline, without I/O. It returns all tables, also with the error for which a run would
+// refuse a rule.
 func (c *Catalogue) Tables(d *Outline) ([]tables.Assigned, error) {
 	all, err := tables.Assign(d.Rules(), c.BySchema)
 	return all, apierror.From(err, nil)
 }
 
-// TableKey is what the source says about the key of a table; see client.TableKey.
+// TableKey is what the source says about the key of a table.
 type TableKey struct {
-	Columns   []string
-	IsMissing bool
-	Growing   []string
-	Times     []string
-	HasLog    bool
-	Sheets    []string
-	Problem   string
+	// Columns are those of the primary key. IsMissing says that the source knows keys, and the table has none.
+	Columns   []string `json:"columns,omitempty"`
+	IsMissing bool     `json:"missing,omitempty"`
+	// Growing are the columns whose types fit increColumn.
+	Growing []string `json:"growing,omitempty"`
+	// Times are those of Growing that have a time of day.
+	Times []string `json:"times,omitempty"`
+	// HasLog says that a sync can read the changes of the table from the log of the source.
+	HasLog bool `json:"log,omitempty"`
+	// Sheets are those of a workbook.
+	Sheets []string `json:"sheets,omitempty"`
+	// Problem says why the table cannot be read, or is empty.
+	Problem string `json:"problem,omitempty"`
 }
 
 // maxKeys limits a call of Keys, which costs a few queries for each table.
 const maxKeys = 200
 
-// Keys returns the keys of up to 200 tables, in their order.
+// Keys returns the keys of up to 200 tables, in their order. It asks only sources that have keys.
 func Keys(ctx context.Context, env *operation.Env, d *Outline, list []tables.Assigned) ([]TableKey, error) {
 	if len(list) > maxKeys {
 		return nil, apierror.From(apierror.Usage("keys", "ask for one page at a time", "%d tables are more than %d", len(list), maxKeys), nil)

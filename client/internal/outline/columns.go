@@ -15,28 +15,35 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// ColumnMap says what becomes of the columns of one table; see client.ColumnMap.
+// ColumnMap says what becomes of the columns of one table. It is about the table's own transform: that of its rule,
+// or that of a job with one table.
 type ColumnMap struct {
-	Columns        []MappedColumn
-	Target         string
-	Remarks        []operation.Remark
-	FollowsJob     bool
-	Keys           []string
-	TransformError *apierror.Error
-	TargetError    *apierror.Error
+	// Columns has those that the transform gets, and then those that it adds.
+	Columns []MappedColumn `json:"columns"`
+	// Target names the target of one of many tables.
+	Target string `json:"target,omitempty"`
+	// Remarks are those that are about no single column.
+	Remarks []operation.Remark `json:"remarks"`
+	// FollowsJob says that the columns have already passed the transform of the job. Keys are the names for hmac.
+	FollowsJob bool     `json:"follows_job,omitempty"`
+	Keys       []string `json:"keys,omitempty"`
+	// TransformError says why the transform does not fit. TargetError says why no column has a Target.
+	TransformError *apierror.Error `json:"transform_error,omitempty"`
+	TargetError    *apierror.Error `json:"target_error,omitempty"`
 
-	Source []plugins.Column
+	Source []plugins.Column `json:"-"`
 }
 
-// MappedColumn is one column on its way; see client.MappedColumn.
+// MappedColumn is one column on its way. Source is nil for a new one, and Result for a dropped one.
 type MappedColumn struct {
-	Source  *plugins.Column
-	Result  *plugins.Column
-	Target  *plugins.Column
-	Remarks []operation.Remark
+	Source *plugins.Column `json:"source,omitempty"`
+	Result *plugins.Column `json:"result,omitempty"`
+	Target *plugins.Column `json:"target,omitempty"`
+	// Remarks name the losses.
+	Remarks []operation.Remark `json:"remarks,omitempty"`
 }
 
-// Columns asks source and target for the columns of a table.
+// Columns asks source and target for the columns of a table. t is nil for an outline that IsSingle. It changes nothing.
 func Columns(ctx context.Context, env *operation.Env, d *Outline, t *tables.Assigned) (m *ColumnMap, err error) {
 	err = Ask(ctx, env, d, "describe the table", 0, func(ctx context.Context, op *operation.Op, open *job.Spec) error {
 		one, err := SpecOf(op, op.Pooled(open), t)

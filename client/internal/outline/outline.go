@@ -25,16 +25,19 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Outline is a job that is being written; see client.Outline.
+// Outline is a job that is being written. It needs only a reader that can connect, and cannot be started.
 type Outline struct {
-	Unfinished       *apierror.Error
-	IsSingle         bool
+	// Unfinished says why the text is no job yet, or is nil. If it is set, the Outline has no target.
+	Unfinished *apierror.Error
+	// IsSingle says that the job has no rules, and that its reader names what it reads.
+	IsSingle bool
+	// CanList says that the reader can list its tables. CanGrow says that it has the setting increColumn.
 	CanList, CanGrow bool
 
 	Job *jobload.Job
 }
 
-// Load reads the job in o.Text.
+// Load reads the job in o.Text. Unlike jobload.Load, it accepts a job without tables and without a usable writer.
 func Load(env *operation.Env, file string, o jobload.Options) (*Outline, error) {
 	o.Text = append([]byte{}, o.Text...)
 	d := new(Outline)
@@ -55,7 +58,7 @@ func Load(env *operation.Env, file string, o jobload.Options) (*Outline, error) 
 	return d, nil
 }
 
-// Rules returns the rules in their order.
+// Rules returns the rules in their order. The caller must not change them.
 func (d *Outline) Rules() []job.Rule { return d.Job.Spec.Rules }
 
 // SourceID identifies the source. It is the same for two outlines that have the same Catalogue.

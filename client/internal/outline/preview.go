@@ -14,21 +14,27 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Preview has the first rows of a table, before and after the transforms; see client.Preview.
+// Preview has the first rows of a table, before and after the transforms. It includes the values of hidden columns.
 type Preview struct {
-	Before    []plugins.Column
-	After     []plugins.Column
-	Origins   []int
-	Rows      []plan.Row
-	HasTarget bool
-	Encoding  string
-	Remarks   []operation.Remark
+	// Before are the columns of the source, After those that the writer gets.
+	Before []plugins.Column `json:"before"`
+	After  []plugins.Column `json:"after"`
+	// Origins has for each column of After that of Before which it is or replaces; -1 for a new one.
+	Origins []int      `json:"origins"`
+	Rows    []plan.Row `json:"rows"`
+	// HasTarget says that the values were also held against the types of the target. Its constraints never are.
+	HasTarget bool `json:"has_target"`
+	// Encoding is the character set of a text file, as the job names it or as weft has guessed it.
+	Encoding string `json:"encoding,omitempty"`
+	// Remarks are those of the reader, the transforms and the writer.
+	Remarks []operation.Remark `json:"remarks,omitempty"`
 }
 
 // PreviewTime limits a preview, unless timeout.call is shorter.
 const PreviewTime = 20 * time.Second
 
-// ShortPreview reads up to 20 rows of a table, within 20 seconds and about 8 MiB.
+// ShortPreview reads up to 20 rows of a table, within 20 seconds and about 8 MiB. t is nil for an outline that IsSingle. It
+// changes nothing, and refuses settings that could. It ignores the position of an incremental job.
 func ShortPreview(ctx context.Context, env *operation.Env, d *Outline, t *tables.Assigned) (p *Preview, err error) {
 	return PreviewWithin(ctx, env, d, t, min(PreviewTime, time.Duration(d.Job.Spec.Setting.Timeout.Call)), plan.ShortPreview)
 }

@@ -14,9 +14,27 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/accept"
 	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/client/internal/backend/monitor"
+	"github.com/weft-hadoop/weft/client/internal/checks"
+	"github.com/weft-hadoop/weft/client/internal/clean"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/diff"
+	"github.com/weft-hadoop/weft/client/internal/dirtyrows"
+	"github.com/weft-hadoop/weft/client/internal/look"
+	"github.com/weft-hadoop/weft/client/internal/notices"
+	"github.com/weft-hadoop/weft/client/internal/planning"
+	"github.com/weft-hadoop/weft/client/internal/position"
+	"github.com/weft-hadoop/weft/client/internal/retirement"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
+	"github.com/weft-hadoop/weft/client/internal/sqoopjob"
+	"github.com/weft-hadoop/weft/client/internal/targets"
+	"github.com/weft-hadoop/weft/client/internal/verification"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/migrate/cutover"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -38,37 +56,37 @@ var printedObjects = []printedObject{
 		"In the headings below, `status` stands for this object."},
 	{reflect.TypeFor[errcode.Report](), "An error", "error.", "A command that fails without a result prints this object under the key `error`, beside `exit_code` and `retry`."},
 	{reflect.TypeFor[monitor.Notice](), "A notice for a webhook", "notice.", "weft posts this object to a webhook. It never has the text of an error, because that may contain values of rows."},
-	{reflect.TypeFor[client.Question](), "weft accept", "questions[].", "The command prints `run_id`, and these objects in the list `questions`. If you give an answer, it also prints `answer`."},
-	{reflect.TypeFor[client.CheckReport](), "weft check", "check.", "`weft check`, `weft doctor` and `weft connections test` print this object. A run that its checks refuse prints `ok`, `exit_code`, `retry` and `checks` or `diagnostics`."},
-	{reflect.TypeFor[client.CleanReport](), "weft clean", "clean.", "The command prints this object."},
-	{reflect.TypeFor[client.Connection](), "weft connections", "connections[].", "The command prints these objects in the list `connections`."},
+	{reflect.TypeFor[accept.Question](), "weft accept", "questions[].", "The command prints `run_id`, and these objects in the list `questions`. If you give an answer, it also prints `answer`."},
+	{reflect.TypeFor[checks.Report](), "weft check", "check.", "`weft check`, `weft doctor` and `weft connections test` print this object. A run that its checks refuse prints `ok`, `exit_code`, `retry` and `checks` or `diagnostics`."},
+	{reflect.TypeFor[clean.Report](), "weft clean", "clean.", "The command prints this object."},
+	{reflect.TypeFor[connections.Connection](), "weft connections", "connections[].", "The command prints these objects in the list `connections`."},
 	{reflect.TypeFor[plugins.Table](), "weft connections tables", "connections.tables[].", "The command prints these objects in the list `tables`."},
-	{reflect.TypeFor[client.Cutover](), "weft cutover", "cutover.", "The command prints this object."},
-	{reflect.TypeFor[client.Description](), "weft describe", "describe.", "The command prints this object."},
-	{reflect.TypeFor[client.Diff](), "weft diff", "diff.", "The command prints this object. With `--all` it prints a line for each row that differs, with `table` and the keys of that row."},
-	{reflect.TypeFor[client.DirtyRows](), "weft dirty", "dirty.", "The command prints this object."},
-	{reflect.TypeFor[client.DirtyExport](), "weft dirty --export", "export.", "The command prints this object."},
-	{reflect.TypeFor[client.DirtyReplay](), "weft dirty --replay", "replay.", "The command prints this object."},
+	{reflect.TypeFor[cutover.Report](), "weft cutover", "cutover.", "The command prints this object."},
+	{reflect.TypeFor[look.Description](), "weft describe", "describe.", "The command prints this object."},
+	{reflect.TypeFor[diff.Result](), "weft diff", "diff.", "The command prints this object. With `--all` it prints a line for each row that differs, with `table` and the keys of that row."},
+	{reflect.TypeFor[dirtyrows.Rows](), "weft dirty", "dirty.", "The command prints this object."},
+	{reflect.TypeFor[dirtyrows.Exported](), "weft dirty --export", "export.", "The command prints this object."},
+	{reflect.TypeFor[dirtyrows.Replayed](), "weft dirty --replay", "replay.", "The command prints this object."},
 	{nil, "weft doctor --target", "steps[].", "The command prints these objects in the list `steps`, beside `plugin` (the writer), `server` (its product and version), `report` (the text for a bug report) and `exit_code`."},
-	{reflect.TypeFor[client.Head](), "weft head", "head.", "The command prints this object."},
-	{reflect.TypeFor[client.Summary](), "weft list", "runs[].", "The command prints these objects in the list `runs`."},
-	{reflect.TypeFor[client.Load](), "weft loads", "loads[].", "The command prints these objects in the list `loads`."},
-	{reflect.TypeFor[client.GivenAnswer](), "weft loads: answers", "answers[].", "The list `answers` has the answers that people have given with `weft accept`."},
-	{reflect.TypeFor[client.Entry](), "weft ls", "entries[].", "The command prints these objects in the list `entries`."},
-	{reflect.TypeFor[client.MassDeleteGuard](), "weft mass-delete", "mass-delete.tables[].", "The command prints these objects in the list `tables`."},
-	{reflect.TypeFor[client.NoticeReceiver](), "weft notices", "receivers[].", "The command prints these objects in the list `receivers`."},
-	{reflect.TypeFor[client.Plan](), "weft plan", "plan.", "The command prints this object."},
+	{reflect.TypeFor[look.Head](), "weft head", "head.", "The command prints this object."},
+	{reflect.TypeFor[backend.Summary](), "weft list", "runs[].", "The command prints these objects in the list `runs`."},
+	{reflect.TypeFor[targets.Load](), "weft loads", "loads[].", "The command prints these objects in the list `loads`."},
+	{reflect.TypeFor[targets.GivenAnswer](), "weft loads: answers", "answers[].", "The list `answers` has the answers that people have given with `weft accept`."},
+	{reflect.TypeFor[look.Entry](), "weft ls", "entries[].", "The command prints these objects in the list `entries`."},
+	{reflect.TypeFor[targets.MassDeleteGuard](), "weft mass-delete", "mass-delete.tables[].", "The command prints these objects in the list `tables`."},
+	{reflect.TypeFor[notices.Receiver](), "weft notices", "receivers[].", "The command prints these objects in the list `receivers`."},
+	{reflect.TypeFor[planning.Plan](), "weft plan", "plan.", "The command prints this object."},
 	{reflect.TypeFor[plugins.Description](), "weft plugins", "plugins[].", "`weft plugins show` prints this object. `weft plugins list` prints a list of them under `plugins`, without their settings."},
-	{reflect.TypeFor[client.Position](), "weft position list", "positions[].", "The command prints these objects in the list `positions`."},
-	{reflect.TypeFor[client.PositionChange](), "weft position set", "position.", "`weft position set` and `weft position reset` print this object. For a job with many tables they print `job`, and a list of them under `tables`."},
-	{reflect.TypeFor[client.PositionHistory](), "weft position show", "position.", "The command prints this object. For a job with many tables it prints `job`, `exit_code`, and a list of them under `tables`."},
-	{reflect.TypeFor[client.Retirement](), "weft retire", "", "The command prints this object."},
-	{reflect.TypeFor[client.Schedule](), "weft schedule", "schedule.", "The command prints this object under the key `schedule`, or a list of them under `schedules`. With `--remove` it prints `removed`."},
-	{reflect.TypeFor[client.ReplicationSlot](), "weft slots", "slots[].", "The command prints these objects in the list `slots`."},
-	{reflect.TypeFor[client.SqoopJob](), "weft sqoop job", "sqoop.", "`--show` prints this object. `--list` prints the names in the list `jobs`."},
-	{reflect.TypeFor[client.TableStatus](), "weft status --table", "status.tables[].", "The command prints `run_id`, `exit_code`, and these objects in the list `tables`."},
+	{reflect.TypeFor[position.Position](), "weft position list", "positions[].", "The command prints these objects in the list `positions`."},
+	{reflect.TypeFor[position.Change](), "weft position set", "position.", "`weft position set` and `weft position reset` print this object. For a job with many tables they print `job`, and a list of them under `tables`."},
+	{reflect.TypeFor[position.History](), "weft position show", "position.", "The command prints this object. For a job with many tables it prints `job`, `exit_code`, and a list of them under `tables`."},
+	{reflect.TypeFor[retirement.Report](), "weft retire", "", "The command prints this object."},
+	{reflect.TypeFor[schedules.Schedule](), "weft schedule", "schedule.", "The command prints this object under the key `schedule`, or a list of them under `schedules`. With `--remove` it prints `removed`."},
+	{reflect.TypeFor[changelog.Slot](), "weft slots", "slots[].", "The command prints these objects in the list `slots`."},
+	{reflect.TypeFor[sqoopjob.Saved](), "weft sqoop job", "sqoop.", "`--show` prints this object. `--list` prints the names in the list `jobs`."},
+	{reflect.TypeFor[runhandle.TableStatus](), "weft status --table", "status.tables[].", "The command prints `run_id`, `exit_code`, and these objects in the list `tables`."},
 	{nil, "weft users", "users[].", "The command prints these objects in the list `users`."},
-	{reflect.TypeFor[client.Verification](), "weft verify", "verify.", "The command prints this object."},
+	{reflect.TypeFor[verification.Result](), "weft verify", "verify.", "The command prints this object."},
 	{nil, "weft version", "", "The command prints this object."},
 }
 
@@ -176,7 +194,7 @@ type keyGroup struct {
 
 // rows describes the keys of a struct, and of the structs that it embeds. prefix is the path of the struct.
 func (w *keyWriter) rows(of reflect.Type, heading, prefix string) (rows []string) {
-	if of == reflect.TypeFor[client.Diagnostic]() {
+	if of == reflect.TypeFor[diag.Diagnostic]() {
 		return w.diagnosticRows(prefix)
 	}
 	for _, g := range w.groups(of) {
@@ -286,7 +304,7 @@ func (w *keyWriter) typeText(of reflect.Type, path string) string {
 		return "time"
 	case of == reflect.TypeFor[plugins.Advice]():
 		return w.typeText(reflect.TypeFor[[]plugins.AdvicePart](), path)
-	case of == reflect.TypeFor[client.Spec]() || of == reflect.TypeFor[job.Spec](): // its keys are weft's own, and may change
+	case of == reflect.TypeFor[job.Spec]() || of == reflect.TypeFor[job.Spec](): // its keys are weft's own, and may change
 		return "object"
 	case of == reflect.TypeFor[json.RawMessage]() || kind == reflect.Interface:
 		return "any"

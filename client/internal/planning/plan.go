@@ -26,41 +26,65 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Plan is what a job would do; see client.Plan.
+// Plan is what a job would do. Remarks are about its columns and splits, and Target has those about its target.
 type Plan struct {
-	Job           *job.Spec
-	Columns       []plugins.Column
-	Targets       []plugins.Column
-	Splits        []PlannedSplit
-	Until         string
-	Begins        []position.Start
-	Remarks       []operation.Remark
-	Target        []operation.Remark
-	Size          plan.Size
-	Guarantee     plugins.Guarantee
-	Why           string
-	Delivery      plugins.Delivery
-	AcrossRuns    string
-	Values        string
-	Hidden        []string
-	Inferred      json.RawMessage
-	DDL           []string
-	SchemaChanges *plugins.SchemaChanges
+	// Job is the job as weft has understood it, with its secrets masked.
+	Job *job.Spec `json:"job"`
+	// Columns are those that the job reads.
+	Columns []plugins.Column `json:"columns"`
+	// Targets are the columns of the target.
+	Targets []plugins.Column `json:"target_columns"`
+	// Splits are the parts in which the source is read.
+	Splits []PlannedSplit `json:"splits"`
+	// Until is the value up to which an incremental run would read.
+	Until string `json:"until,omitempty"`
+	// Begins says where the next run of an incremental job would start.
+	Begins []position.Start `json:"positions,omitempty"`
+	// Remarks are about the columns and the splits.
+	Remarks []operation.Remark `json:"remarks"`
+	// Target has the remarks about the target.
+	Target []operation.Remark `json:"target"`
+	// Size says what the run would use.
+	Size plan.Size `json:"size"`
+	// Guarantee says how often a row can arrive in the target, and Why gives the reason.
+	Guarantee plugins.Guarantee `json:"guarantee"`
+	Why       string            `json:"guarantee_why"`
+	// Delivery says when rows become visible, when old ones are removed, and what a repeated row does.
+	Delivery plugins.Delivery `json:"delivery,omitzero"`
+	// AcrossRuns says what holds for a retry on another machine. It is empty if the target has no ledger.
+	AcrossRuns string `json:"across_runs,omitempty"`
+	// Values says what becomes of values that do not fit their column.
+	Values string `json:"values"`
+	// Hidden names the columns of the source that the transforms drop or replace. Columns are the result of these.
+	Hidden []string `json:"hidden_columns,omitempty"`
+	// Inferred is an object of the settings that the reader has found by looking at the source, or empty.
+	Inferred json.RawMessage `json:"inferred,omitempty"`
+	// DDL has the statements that create or change the target.
+	DDL []string `json:"ddl,omitempty"`
+	// SchemaChanges say how the definition of an existing target would change.
+	SchemaChanges *plugins.SchemaChanges `json:"schema_changes,omitempty"`
 	job.StaleTargets
-	Tables   []TablePlan
-	Lacks    []job.Lack
-	ExitCode int
+	// Tables has the tables of a job with many tables. The lists above are then empty.
+	Tables []TablePlan `json:"tables,omitempty"`
+	// Lacks says what the target of a copy would lack of its source, the worst first.
+	Lacks []job.Lack `json:"lacks,omitempty"`
+	// ExitCode is that of the first remark with the grade FAIL, or 0.
+	ExitCode int `json:"exit_code"`
 }
 
-// PlannedSplit is a part of the source; see client.PlannedSplit.
+// PlannedSplit is a part of the source. Rows is an estimate, or -1. Explain is its query.
 type PlannedSplit struct {
-	ID      int
-	Label   string
-	Rows    int64
-	Explain string
+	// ID is the number of the split.
+	ID int `json:"id"`
+	// Label says which part of the source it reads.
+	Label string `json:"label"`
+	// Rows is an estimate, or -1.
+	Rows int64 `json:"rows"`
+	// Explain is its query.
+	Explain string `json:"explain,omitempty"`
 }
 
-// Make asks the source and the target, and returns what the job would do.
+// Make asks the source and the target, and returns what the job would do. It changes nothing.
 func Make(ctx context.Context, env *operation.Env, j *jobload.Job) (p *Plan, err error) {
 	op := env.Begin("")
 	defer op.End(&err)

@@ -19,22 +19,39 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// TablePlan is what a job would do with one of its many tables; see client.TablePlan.
+// TablePlan is what a job would do with one of its many tables. Rows is an estimate, or -1. Remarks has those about
+// its columns and its target that are not OK, and says why the table cannot be planned. For its columns and splits,
+// plan the job with only this table; see [jobload.Job.WithTable].
 type TablePlan struct {
-	Table         string
-	Sources       []string
-	Target        string
-	Rows          int64
-	Columns       int
-	Hidden        []string
-	Splits        int
-	Until         string
-	Begins        []position.Start
-	Guarantee     plugins.Guarantee
-	DDL           []string
-	Remarks       []operation.Remark
-	ExitCode      int
-	SchemaChanges *plugins.SchemaChanges
+	// Table is the name of the table in the job.
+	Table string `json:"table"`
+	// Sources are the tables that are read for it.
+	Sources []string `json:"sources"`
+	// Target is where its rows go.
+	Target string `json:"target"`
+	// Rows is an estimate, or -1.
+	Rows int64 `json:"rows"`
+	// Columns counts its columns.
+	Columns int `json:"columns"`
+	// Hidden names the columns of the source that the transforms drop or replace.
+	Hidden []string `json:"hidden_columns,omitempty"`
+	// Splits counts its splits.
+	Splits int `json:"splits"`
+	// Until is the value up to which an incremental run would read.
+	Until string `json:"until,omitempty"`
+	// Begins says where its next run would start.
+	Begins []position.Start `json:"positions,omitempty"`
+	// Guarantee says how often a row can arrive in the target.
+	Guarantee plugins.Guarantee `json:"guarantee,omitempty"`
+	// DDL has the statements that create or change the target.
+	DDL []string `json:"ddl,omitempty"`
+	// Remarks has those that are not OK, and says why the table cannot be planned.
+	Remarks []operation.Remark `json:"remarks"`
+	// ExitCode is the exit code of the first failure, or 0.
+	ExitCode int `json:"exit_code"`
+
+	// SchemaChanges say how the definition of an existing target would change.
+	SchemaChanges *plugins.SchemaChanges `json:"schema_changes,omitempty"`
 }
 
 // planTables returns the plan that has a summary of each table.

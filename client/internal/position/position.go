@@ -18,16 +18,21 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Position is where an incremental job continues; see client.Position.
+// Position is where an incremental job continues. Position is its id, Location its value, and Run has set it.
 type Position struct {
-	Job       string
-	Position  string
-	Location  string
-	Run       string
-	Source    string
-	Condition string
-	Target    string
-	Table     string
+	// Job is the name of the job.
+	Job string `json:"job"`
+	// Position is the id of the position, and Location its value.
+	Position string `json:"position"`
+	Location string `json:"location"`
+	// Run is the run that has set it.
+	Run string `json:"run_id"`
+	// Source, Condition and Target say which rows the position belongs to, and where they go.
+	Source    string `json:"source"`
+	Condition string `json:"condition"`
+	Target    string `json:"target"`
+	// Table is set for a job with many tables.
+	Table string `json:"table,omitempty"`
 }
 
 // List lists the positions of the jobs with these names, or of all jobs.
@@ -85,19 +90,27 @@ func positionsOfJob(ctx context.Context, root checkpoint.Root, name string) ([]P
 	return append(own, slices.Concat(found...)...), err
 }
 
-// History says where the next run of a job starts, and how its position has got there; see client.PositionHistory.
+// History says where the next run of a job starts, and how its position has got there.
 type History struct {
-	History  []job.Increment
-	Job      string
-	Location string
-	Message  string
-	Position string
-	Table    string
-	Hint     string
-	ExitCode int
+	// History has the runs and the changes that have led to the position.
+	History []job.Increment `json:"history"`
+	// Job is the name of the job.
+	Job string `json:"job"`
+	// Location is the value of the position.
+	Location string `json:"location"`
+	// Message says where the next run starts.
+	Message string `json:"message"`
+	// Position is the id of the position.
+	Position string `json:"position"`
+	// Table is set for a job with many tables. If the next run of that table would be refused, Message says why, Hint
+	// what to do, and ExitCode is not 0.
+	Table    string `json:"table,omitempty"`
+	Hint     string `json:"hint,omitempty"`
+	ExitCode int    `json:"exit_code,omitempty"`
 }
 
-// Of returns the position that the next run of an incremental job would use.
+// Of returns the position that the next run of an incremental job would use. For a job with many tables, use
+// OfTables.
 func Of(ctx context.Context, env *operation.Env, on operation.Backend, j *jobload.Job) (*History, error) {
 	return onlyItem(eachIncrement(ctx, env, jobload.Call{On: on, Job: j}, positionOf))
 }
@@ -134,16 +147,22 @@ func OfTables(ctx context.Context, env *operation.Env, on operation.Backend, j *
 	return eachIncrement(ctx, env, jobload.Call{On: on, Job: j, OfTables: true}, positionOf)
 }
 
-// Change is a position that was set; see client.PositionChange.
+// Change is a position that was set. An empty location is the start of the job.
 type Change struct {
-	Job      string
-	Location string
-	Position string
-	Previous string
-	Table    string
+	// Job is the name of the job.
+	Job string `json:"job"`
+	// Location is the new value. It is empty after a reset.
+	Location string `json:"location"`
+	// Position is the id of the position.
+	Position string `json:"position"`
+	// Previous is the value before the change.
+	Previous string `json:"previous_location"`
+	// Table is set for a job with many tables.
+	Table string `json:"table,omitempty"`
 }
 
-// Set lets the next run of a job start after a value, even if the target has those rows.
+// Set lets the next run of a job start after a value, even if the target has those rows. An empty value
+// lets it start at startLocation, or with all rows. For a job with many tables, use SetOfTables.
 func Set(ctx context.Context, env *operation.Env, on operation.Backend, j *jobload.Job, value string) (*Change, error) {
 	return onlyItem(setPositions(ctx, env, jobload.Call{On: on, Job: j}, value))
 }

@@ -17,14 +17,18 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 )
 
-// Start is where the next run of an incremental job would start; see client.StartPosition.
+// Start is where the next run of an incremental job would start. Verb is "run" for the local back end,
+// and "submit" for the cluster. Text is empty if the position could not be read.
 type Start struct {
-	Verb     string
-	Position string
-	Location string
-	Text     string
-	Point    *increment.StartPoint
-	err      error
+	// Verb is "run" for this machine, and "submit" for the cluster.
+	Verb string `json:"verb"`
+	// Position is the id of the position, and Location its value.
+	Position string `json:"position,omitempty"`
+	Location string `json:"location"`
+	// Text says where the next run starts. It is empty if the position could not be read.
+	Text  string                `json:"message"`
+	Point *increment.StartPoint `json:"-"`
+	err   error
 }
 
 // Starts returns where the next run of a job would start on each back end; nothing for a job that is not incremental.

@@ -17,7 +17,8 @@ import (
 // A job file that names no version of pseudonyms has the first one. A command has no file that could tell its age. So it
 // keeps the version of its earlier runs, also of those with another date in the target. It gets the newest one if it has had none.
 
-// OfCommand returns the version that a local run of a copy would take.
+// OfCommand returns the version that a local run of a copy would take. name is that of its job, and argument is
+// jobload.Options.Argument.
 func OfCommand(ctx context.Context, env *operation.Env, name, argument string) (version int, err error) {
 	op := env.Begin("")
 	defer op.End(&err)

@@ -16,24 +16,33 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
-// Options say which job is retired; see client.RetireOptions.
+// Options say which job is retired.
 type Options struct {
-	Name    string
-	Job     *jobload.Job
+	// Name is the name of the job. Its runs tell its source and its target.
+	Name string
+	// Job, if set, replaces Name. It also works after the runs were cleaned, and it has the current passwords.
+	Job *jobload.Job
+	// Backend and Staging are those of runhandle.FindOptions.
 	Backend operation.Backend
 	Staging string
-	Remove  bool
+	// Remove removes what is found. Otherwise nothing is changed.
+	Remove bool
 }
 
-// Report says what Retire has found; see client.Retirement.
+// Report says what Retire has found. Its JSON form is that of `weft retire -o json`.
 type Report struct {
-	Job      string
-	DryRun   bool
-	Items    []retire.Item
-	Problems []string
+	// Job is the name of the job.
+	Job string `json:"job"`
+	// DryRun says that nothing was removed.
+	DryRun bool `json:"dry_run"`
+	// Items has all that the job has left.
+	Items []retire.Item `json:"items"`
+	// Problems say why the list may be incomplete. The runs of the job then stay, so that the call can be repeated.
+	Problems []string `json:"problems"`
 }
 
-// Retire lists all that a job has left in its source, in its target, in the schedulers of this machine and on disk.
+// Retire lists all that a job has left in its source, in its target, in the schedulers of this machine and on disk. With
+// Remove it ends the job and removes that. The rows of the target stay.
 func Retire(ctx context.Context, env *operation.Env, o Options) (_ *Report, err error) {
 	op := env.Begin("")
 	defer op.End(&err)

@@ -1,3 +1,3 @@
-// Package runhandle finds a run, follows it and kills it. It completes each result with the command that continues the
-// run.
+// Package runhandle lists and finds runs, follows them and kills them. It completes each result with the command that
+// continues the run.
 package runhandle

@@ -16,17 +16,26 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
-// FindOptions say where to look for a run; see client.FindOptions.
+// FindOptions say where to look for a run.
 type FindOptions struct {
-	Backend      operation.Backend
-	Staging      string
+	// Backend, if set, is the only place to look.
+	Backend operation.Backend
+	// Staging is the run's staging folder on the cluster, if it is not that of the site. It selects the cluster.
+	Staging string
+	// ClusterFirst takes the run of the cluster if this machine has one with the same id. Otherwise that is an error.
 	ClusterFirst bool
-	Wait         time.Duration
-	OrJob        bool
-	ActiveFirst  bool
+	// Wait is how long to wait for an unknown run on the cluster. Its client may still be checking the job, and
+	// creates the run folder only after that.
+	Wait time.Duration
+	// OrJob takes an id that no run has for the name of a job, and finds the newest run of that job.
+	OrJob bool
+	// ActiveFirst lets OrJob find the job's active run, also if a newer one has ended. Several active runs are an error.
+	ActiveFirst bool
 }
 
-// Find returns a run by its id, or by the id of one of its applications.
+// Find returns a run by its id, or by the id of one of its applications. It also finds a run that its cluster has
+// forgotten, as long as that has its folder. The code of an unknown run is E6004, or E2205 if the cluster
+// had to be asked and none is configured. The id of a table's run finds its parent, as with [Run.WithTable].
 func Find(ctx context.Context, env *operation.Env, id string, o FindOptions) (*Run, error) {
 	run, err := findByID(ctx, env, id, o)
 	if problem, ok := errors.AsType[*apierror.Error](err); !ok || !o.OrJob || problem.Code != string(errcode.UnknownApp) && problem.Code != string(errcode.NoHadoopConf) {

@@ -18,12 +18,15 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Run is a run that was started or found; see client.Run.
+// Run is a run that was started or found. Its fields never change.
 type Run struct {
-	ID                         string
-	Backend                    operation.Backend
+	ID      string
+	Backend operation.Backend
+	// ApplicationID and TrackingURL are set if the Run stands for one application on a cluster: it was
+	// submitted, attached to, or found by that id.
 	ApplicationID, TrackingURL string
-	Ended                      bool
+	// Ended says that its start or resume has left nothing to wait for, as with a run that had succeeded before.
+	Ended bool
 
 	Env         *operation.Env
 	Session     *backend.Session // each call forks it
@@ -60,13 +63,16 @@ func (r *Run) Status(ctx context.Context) (*backend.Status, error) {
 	return status, nil
 }
 
-// WaitOptions say how to wait for a run; see client.WaitOptions.
+// WaitOptions say how to wait for a run.
 type WaitOptions struct {
-	Progress     func(tracker.Snapshot)
+	// Progress is called several times a second while the run is active, by the goroutine that waits.
+	Progress func(tracker.Snapshot)
+	// KillOnCancel kills the run when the context ends. Wait then returns its result. Otherwise the end of
+	// the context ends only the wait.
 	KillOnCancel bool
 }
 
-// Wait returns the result when the run has ended.
+// Wait returns the result when the run has ended. Check Result.State: an error only means that the result is unknown.
 func (r *Run) Wait(ctx context.Context, o WaitOptions) (*job.Result, error) {
 	if r.KnownResult != nil {
 		return r.complete(r.KnownResult, nil)
@@ -78,7 +84,8 @@ func (r *Run) Wait(ctx context.Context, o WaitOptions) (*job.Result, error) {
 	}}))
 }
 
-// Kill ends the run, also in another process, and returns its result.
+// Kill ends the run, also in another process, and returns its result. That is the old result if the run had
+// ended, and a success if its commit had begun. reason may be empty. A killed run can be resumed.
 func (r *Run) Kill(ctx context.Context, reason string) (*job.Result, error) {
 	return r.complete(r.Execution.Kill(ctx, reason))
 }
@@ -152,14 +159,16 @@ func (r *Run) WithTables(ctx context.Context, do func(openrun.Tables) error) err
 	})
 }
 
-// WithTable returns the run for some of its many tables: a name, or a pattern as in a rule.
+// WithTable returns the run for some of its many tables: a name, or a pattern as in a rule. Tables, Verify, Logs, the
+// calls for dirty rows, and FromScratch and AcceptDeleted of Resume then cover only these tables.
 func (r *Run) WithTable(pattern string) *Run {
 	some := *r
 	some.Table = pattern
 	return &some
 }
 
-// History returns the history as the run has last stored it, which is at most 30 seconds ago.
+// History returns the history as the run has last stored it, which is at most 30 seconds ago. It is empty if the run
+// has none.
 func (r *Run) History(ctx context.Context) (h *timeline.History, err error) {
 	op := r.Begin()
 	defer op.End(&err)
@@ -170,4 +179,21 @@ func (r *Run) History(ctx context.Context) (h *timeline.History, err error) {
 		return err
 	})
 	return h, err
+}
+
+// Spec returns the job of the run, with the settings that resumes have changed, and with masked secrets.
+func (r *Run) Spec(ctx context.Context) (masked *job.Spec, err error) {
+	err = r.WithFolder(ctx, func(whole *openrun.Run) error {
+		changes, err := whole.Folder.Changes(ctx)
+		if err != nil {
+			return err
+		}
+		masked = changes.Over(whole.Spec).Masked()
+		own, err := whole.Folder.OfRound(r.ID).Spec(ctx) // whole may be a round, which runs once
+		if err == nil {
+			masked.Setting.Every = own.Setting.Every
+		}
+		return err
+	})
+	return masked, err
 }

@@ -9,14 +9,16 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
-// TableStatus is one table of a run, with all that a Result says about it; see client.TableStatus.
+// TableStatus is one table of a run, with all that a Result says about it. Its State is ACCEPTED if it has not begun.
 type TableStatus struct {
-	Table  string
-	Target string
+	// Table is the name of the table, and Target is where its rows go.
+	Table  string `json:"table"`
+	Target string `json:"target"`
 	*job.Result
 }
 
-// Tables returns the tables of a run with many tables, also while it is active.
+// Tables returns the tables of a run with many tables, also while it is active. It returns none until the run has
+// listed them.
 func (r *Run) Tables(ctx context.Context) (tables []TableStatus, err error) {
 	unfinished := job.StateFailed // a run that has lost its process has no status
 	if status, err := r.Execution.Status(ctx); err == nil && status.Result == nil {

@@ -20,17 +20,24 @@ import (
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
-// Options select logs and lines; see client.LogOptions.
+// Options select logs and lines. The zero value selects all output of the run's processes.
 type Options struct {
+	// Container, if set, is the only container.
 	Container string
-	Failed    bool
-	Grep      string
-	All       bool
-	NoValues  bool
-	Wait      time.Duration
+	// Failed selects only logs with an error, and of these the end.
+	Failed bool
+	// Grep selects the lines that contain this text.
+	Grep string
+	// All adds the files that YARN puts beside the logs.
+	All bool
+	// NoValues removes from the errors in the logs what phrase.WithoutValues removes.
+	NoValues bool
+	// Wait is how long to wait for YARN's log aggregation, which takes a moment after the end of a run.
+	Wait time.Duration
 }
 
-// Write writes the logs of a run to w, each under a heading.
+// Write writes the logs of a run to w, each under a heading. It masks the secrets of the run if the user may read
+// its folder.
 func Write(ctx context.Context, r *runhandle.Run, w io.Writer, o Options) error {
 	s := r.Session
 	printer := &logPrinter{w: s.Mask.Writer(w), filter: o}

@@ -28,7 +28,8 @@ func (e Entry) Load(env *operation.Env) (*jobload.Job, error) {
 	return jobload.LoadScheduled(env, e.File, e.Options.loadOptions(time.Time{}))
 }
 
-// InstalledOptions returns the options of the schedule that Installed finds. They are zero if there is none.
+// InstalledOptions returns the options of the schedule that Installed finds. They are zero if there is none. Params lacks
+// the values in the job file, and may have secrets.
 func InstalledOptions(ctx context.Context, env *operation.Env, file string) (Options, error) {
 	s, err := Installed(ctx, env, file)
 	if s == nil {

@@ -34,38 +34,56 @@ const (
 	Server  Scheduler = "server"
 )
 
-// Options say when and how a job file is started; see client.ScheduleOptions.
+// Options say when and how a job file is started.
 type Options struct {
-	At        string
-	Zone      string
+	// At has the five fields of a crontab line, such as "0 2 * * *".
+	At string
+	// Zone is the time zone of At, such as Asia/Shanghai. Only Server has one, and needs it.
+	Zone string
+	// Scheduler is Cron by default.
 	Scheduler Scheduler
-	Submit    bool
-	Params    map[string]string
-	Dialect   plugins.Dialect
-	Strict    bool
+	// Submit runs the job on the cluster. A CronJob always does.
+	Submit bool
+	// Params, Dialect and Strict are those of jobload.Options.
+	Params  map[string]string
+	Dialect plugins.Dialect
+	Strict  bool
 }
 
-// Schedule is the entry of a job file in a scheduler; see client.Schedule.
+// Schedule is the entry of a job file in a scheduler. It has no secret.
 type Schedule struct {
-	Name      string
-	Scheduler Scheduler
-	At        string
-	Zone      string
-	After     []string
-	InFile    bool
-	PausedBy  string
-	File      string
-	Next      time.Time
-	Text      string
-	Log       string
-	Notes     []string
+	// Name is the name of the schedule.
+	Name string `json:"name"`
+	// Scheduler is the program that starts the job.
+	Scheduler Scheduler `json:"scheduler"`
+	// At has the five fields of a crontab line, such as "0 2 * * *".
+	At string `json:"at"`
+	// Zone is the time zone of At, on a team's server.
+	Zone string `json:"zone,omitempty"`
+	// After names the job files that must succeed first. InFile says that the job file has the schedule. Only a team's server has
+	// them.
+	After  []string `json:"after,omitempty"`
+	InFile bool     `json:"in_file,omitempty"`
+	// PausedBy names who has paused the schedule on a team's server. Next is zero then.
+	PausedBy string `json:"paused_by,omitempty"`
+	// File is the job file of an installed schedule, as its scheduler quotes it.
+	File string `json:"file,omitempty"`
+	// Next is the next start; zero if it is unknown.
+	Next time.Time `json:"next,omitzero"`
+	// Text is the crontab line, the two units of systemd, or the objects for Kubernetes.
+	Text string `json:"text"`
+	// Log is the file with the output of the runs, or the command that shows it.
+	Log string `json:"log,omitempty"`
+	// Notes say what else a new schedule needs.
+	Notes []string `json:"notes,omitempty"`
 
 	ofServer *scheduler.Schedule
 	// command has the words of an entry in cron or systemd.
 	command []string
 }
 
-// Plan returns the schedule of a job file, and installs nothing.
+// Plan returns the schedule of a job file, and installs nothing. It refuses a job that would not load, or would
+// lack a secret, in the scheduler's environment. Cron and Systemd need operation.Options.Program.
 func Plan(env *operation.Env, file string, o Options) (*Schedule, error) {
 	s, _, err := planSchedule(env, file, o)
 	return s, apierror.From(err, nil)
@@ -196,7 +214,7 @@ func Find(ctx context.Context, env *operation.Env, by Scheduler, name string) (*
 	return s, nil
 }
 
-// Install installs what Plan returns.
+// Install installs what Plan returns. It replaces the file's earlier schedule.
 func Install(ctx context.Context, env *operation.Env, file string, o Options) (_ *Schedule, err error) {
 	defer func() { err = apierror.From(err, nil) }()
 	if o.Scheduler == CronJob {
@@ -229,7 +247,8 @@ func Install(ctx context.Context, env *operation.Env, file string, o Options) (_
 	return s, err
 }
 
-// Remove removes the schedule of a job file, and reports whether it had one.
+// Remove removes the schedule of a job file, and reports whether it had one. The file need not exist.
+// It refuses while other jobs wait for this one.
 func Remove(ctx context.Context, env *operation.Env, file string) (removed bool, err error) {
 	defer func() { err = apierror.From(err, nil) }()
 	_, name, err := scheduledFile(file)

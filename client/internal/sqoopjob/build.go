@@ -24,30 +24,42 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/naming"
 )
 
-// Options describe a command of Sqoop; see client.SqoopOptions.
+// Options describe a command of Sqoop. They are the arguments and flags of weft sqoop.
 type Options struct {
-	Args                    []string
-	Backend                 operation.Backend
-	RunID                   string
-	IsKept                  bool
-	AppliesDeletes          bool
-	UTCSession              bool
-	DropsExtraFields        bool
-	Rounds                  bool
+	// Args are those of Sqoop, with the content of options files. They begin with a tool, such as import.
+	Args []string
+	// Backend has the saved jobs.
+	Backend operation.Backend
+	// RunID is that of the run, if it has one. Each run of an incremental import that is not saved has its own position.
+	RunID string
+	// IsKept says that the job will be run from a file. It then has one position for all runs, and no check before a merge.
+	IsKept bool
+	// AppliesDeletes lets --merge-key remove the rows that the source lacks.
+	AppliesDeletes bool
+	// UTCSession says that the SQL of the command is written for a session of MySQL in UTC.
+	UTCSession bool
+	// DropsExtraFields lets an export ignore the fields of a line after its last column.
+	DropsExtraFields bool
+	// Rounds lets an export round the values that have more digits than their columns.
+	Rounds bool
+	// Reader, Writer and Setting have further settings of the job, each as KEY=VALUE.
 	Reader, Writer, Setting []string
-	AskPasswords            connect.Asker
+	// AskPasswords, if set, returns the password of -P if the environment lacks it, by its variable.
+	AskPasswords connect.Asker
 }
 
-// Job is the job of a command of Sqoop; see client.Sqoop.
+// Job is the job of a command of Sqoop. Pass Text and Secrets to jobload.Load.
 type Job struct {
 	copyjob.Job
+	// Secrets has the password by its variable, unless the environment has it.
 	Secrets map[string]string
 
 	translated *sqoop.Job
 	site       *sqoopSite
 }
 
-// Build returns the job of an import, an export, or job --exec.
+// Build returns the job of an import, an export, or job --exec. It asks the database and Hive for their columns, and
+// changes nothing. It refuses a merge that would lose rows of its folder.
 func Build(ctx context.Context, env *operation.Env, o Options) (_ *Job, err error) {
 	op := env.Begin("")
 	defer op.End(&err)

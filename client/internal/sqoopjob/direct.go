@@ -16,15 +16,18 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// IsDirect reports whether the command is no job, such as eval, list-tables or an export with --call.
+// IsDirect reports whether the command is no job, such as eval, list-tables or an export with --call. It then has no Text,
+// and [RunDirectly] runs it.
 func (s *Job) IsDirect() bool { return s.translated.Direct != nil }
 
-// Answer is the result of a command of Sqoop that is no job; see client.SqoopAnswer.
+// Answer is the result of a command of Sqoop that is no job.
 type Answer struct {
-	Columns []string
-	Rows    [][]*string
-	Changed int64
-	Text    string
+	Columns []string    `json:"columns"`
+	Rows    [][]*string `json:"rows"`
+	// Changed counts the rows that a statement has changed, or that an export has sent.
+	Changed int64 `json:"changed_rows"`
+	// Text is what Sqoop prints.
+	Text string `json:"-"`
 }
 
 // RunDirectly sends the statements of a command to its database.

@@ -23,14 +23,20 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
-// Saved is a saved job of weft sqoop; see client.SqoopJob.
+// Saved is a saved job of weft sqoop.
 type Saved struct {
-	Name        string
-	Command     string
-	Position    string
-	Table       string
-	CheckColumn string
-	LastValue   string
+	// Name is the name under which the job was saved.
+	Name string `json:"name"`
+	// Command has the arguments after "weft sqoop", for a shell. It has no password.
+	Command string `json:"command"`
+	// Position is the newest value that its runs have read; empty before the first one, and if it is not incremental.
+	// An instant is in UTC.
+	Position string `json:"position,omitempty"`
+	// Table and CheckColumn are the values of --table and --check-column.
+	Table       string `json:"table,omitempty"`
+	CheckColumn string `json:"check_column,omitempty"`
+	// LastValue is the --last-value of the next run. It is empty for a position with a time of day, which may be in another zone.
+	LastValue string `json:"last_value,omitempty"`
 }
 
 // sqoopJobsFolder is beside the runs of a back end. It has a file for each saved job.
@@ -42,7 +48,7 @@ func sqoopJobFile(root checkpoint.Root, name string) string {
 	return path.Join(root.Dir, sqoopJobsFolder, url.QueryEscape(name)+".json")
 }
 
-// Save stores the command of job --create, without its password.
+// Save stores the command of job --create, without its password. It succeeds if the same job exists.
 func Save(ctx context.Context, env *operation.Env, on operation.Backend, args []string) (err error) {
 	op := env.Begin("")
 	defer op.End(&err)
@@ -148,7 +154,7 @@ func SavedNames(ctx context.Context, env *operation.Env, on operation.Backend) (
 	return names, err
 }
 
-// Delete removes a saved job, if it exists.
+// Delete removes a saved job, if it exists. A new one of that name does not get its position.
 func Delete(ctx context.Context, env *operation.Env, on operation.Backend, name string) (err error) {
 	op := env.Begin("")
 	defer op.End(&err)

@@ -16,14 +16,16 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
-// EarlierAppend is a run that has already added the rows of a date; see client.EarlierAppend.
+// EarlierAppend is a run that has already added the rows of a date.
 type EarlierAppend struct {
-	RunID        string
+	RunID string
+	// HasAllTables is false if the job has further tables, which may lack that date.
 	HasAllTables bool
 }
 
-// FindEarlierAppend asks the ledgers whether a run with another id has appended the rows that a job file selects for the
-// date o.Now.
+// FindEarlierAppend asks the ledgers whether a run with another id has appended the rows that a job file selects for the date
+// o.Now. It returns nil if there is none, or if the target has been emptied since. A start with that logical date gets
+// the same answer.
 func FindEarlierAppend(ctx context.Context, env *operation.Env, file string, o jobload.Options, runID string, on operation.Backend) (*EarlierAppend, error) {
 	j, err := jobload.Load(env, file, o)
 	if err != nil {

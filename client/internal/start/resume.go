@@ -17,22 +17,37 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// ResumeOptions change a run for its rest; see client.ResumeOptions.
+// ResumeOptions change a run for its rest. Zero fields change nothing.
 type ResumeOptions struct {
-	ErrorLimit                     *int64
-	ErrorPercentage                *float64
-	MemoryMiB                      int
-	Consistency                    plugins.Consistency
-	FromScratch                    bool
-	AcceptDeleted                  bool
-	AllowMassDelete, TakeOver      bool
-	ReplaceOldDay                  bool
-	AllowOlder                     bool
-	FailOnEmpty                    bool
+	// ErrorLimit is the new limit of dirty rows for the whole run. ErrorPercentage is the limit as a share of
+	// the rows read, from 0 to 100.
+	ErrorLimit      *int64
+	ErrorPercentage *float64
+	// MemoryMiB is the new size of each container on a cluster.
+	MemoryMiB int
+	// Consistency says how the rest of the source is read.
+	Consistency plugins.Consistency
+	// FromScratch removes what the run has written, and starts it again from the beginning.
+	FromScratch bool
+	// AcceptDeleted continues although rows of the run were deleted from its target.
+	AcceptDeleted bool
+	// AllowMassDelete and TakeOver lift these guards of a sync.
+	AllowMassDelete, TakeOver bool
+	// ReplaceOldDay lets a sync replace the snapshot of a day although it has written a later one.
+	ReplaceOldDay bool
+	// AllowOlder lets the run overwrite the rows of a newer load.
+	AllowOlder bool
+	// FailOnEmpty is that of Options. A run whose last try has had it keeps it.
+	FailOnEmpty bool
+	// SourcePassword and TargetPassword replace the passwords that the run has stored. They are values, not references.
 	SourcePassword, TargetPassword string
-	RereadSecrets                  bool
-	NoCheck                        bool
-	Detach                         bool
+	// RereadSecrets reads the references of the logins again, such as file:/path. Resume then fails unless one of them
+	// has a new value, or a password is given.
+	RereadSecrets bool
+	// NoCheck skips the check of source, target and cluster.
+	NoCheck bool
+	// Detach is that of Options.
+	Detach bool
 }
 
 // changes returns the changes of settings, or why a run on this back end cannot have them.
@@ -49,8 +64,11 @@ func (o *ResumeOptions) changes(on operation.Backend) (c job.Changes, err error)
 		Decisions: job.Decisions{AllowMassDelete: o.AllowMassDelete, TakeOver: o.TakeOver, ReplaceOldDay: o.ReplaceOldDay, AllowOlder: o.AllowOlder}}, err
 }
 
-// Resume continues a run where it stopped, from this process. It ignores o.Detach.
+// Resume continues a run where it stopped, with the job that its folder holds.
 func Resume(ctx context.Context, r *runhandle.Run, o ResumeOptions) (_ *runhandle.Run, err error) {
+	if o.Detach {
+		return detach(ctx, r.Env, detachedRequest{Run: r.ID, Table: r.Table, Resume: o, Find: runhandle.OptionsAt(r.At)})
+	}
 	op := r.Begin()
 	defer op.End(&err)
 	op.Warnings = new(job.Warnings) // the old ones are those of the last execution

@@ -20,44 +20,69 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Options say where a job runs, and what happens if its run exists; see client.StartOptions.
+// Options say where a job runs, and what happens if its run exists.
 type Options struct {
-	Backend       operation.Backend
-	RunID         string
-	TaskID        string
-	AsOldTool     bool
-	NoAttach      bool
-	Again         string
+	// Backend is where it runs; default Local.
+	Backend operation.Backend
+	// RunID names the run, so that the same call continues it. The default is a new id.
+	RunID string
+	// TaskID stands for all tries of a scheduler's task, if RunID is empty. A try continues the unfinished run of the task.
+	// After a success it starts a new run.
+	TaskID string
+	// AsOldTool makes the run independent of earlier ones, as in FlinkX and DataX. An incremental job without a positionName
+	// begins at its startLocation, and a failed run whose rows were deleted blocks nothing.
+	AsOldTool bool
+	// NoAttach refuses a RunID that exists.
+	NoAttach bool
+	// Again runs a RunID that has succeeded once more for each new key.
+	Again string
+	// AcceptChanged takes a changed job under an old RunID. What the run has written is removed, and it starts again.
+	// A run that has failed before it has prepared its target takes a changed job without this option.
 	AcceptChanged bool
-	GiveUp        string
-	LogicalDate   string
-	AllowOlder    bool
-	FailOnEmpty   bool
-	By            string
-	NoCheck       bool
+	// GiveUp is the id of another run that has not ended. Its rows stay in the target, and it cannot be resumed.
+	GiveUp string
+	// LogicalDate is the time for which a scheduler runs the job, such as 2026-03-01 or 2026-03-01T02:00:00Z. A load is
+	// refused if it would overwrite the rows of a later date, or append those of its date again. It may be empty.
+	LogicalDate string
+	// AllowOlder lets the run overwrite the rows of a newer load, or append a date that another run has appended.
+	AllowOlder bool
+	// FailOnEmpty lets a run fail with the exit code 9 if its source has no rows. The target stays as it is, and the same
+	// RunID loads it later.
+	FailOnEmpty bool
+	// By names the person for whom a server starts the run. It is stored as StartedBy of its Spec.
+	By string
+	// NoCheck skips the check of source, target and cluster.
+	NoCheck bool
+	// Detach leaves the start, and all of a local run, to a new process of operation.Options.Program. Neither the end of this
+	// program nor that of the context stops it. It sends no events, and discards printed rows.
+	Detach bool
 }
 
-// Job starts a run from this process, and returns when its back end has accepted it.
+// Job starts a run, and returns when its back end has accepted it. If the run id exists, decide.go says what happens.
 func Job(ctx context.Context, env *operation.Env, j *jobload.Job, o Options) (*runhandle.Run, error) {
-	if err := Admit(ctx, env, j, o); err != nil {
+	if err := admit(ctx, env, j, o); err != nil {
 		return nil, err
+	}
+	if o.Detach {
+		return detach(ctx, env, detachedRequest{Spec: j.Spec, Diagnostics: convertDiagnostics[wholeDiagnostic](j.Diagnostics),
+			Secrets: j.Secrets, Table: j.Table, ClockDates: j.ClockDates, Start: o, Find: runhandle.OptionsAt(placeOfRun(env, j, o))})
 	}
 	return startAdmitted(ctx, env, j, o)
 }
 
-// PlaceOf returns where a start puts the run of a job.
-func PlaceOf(env *operation.Env, j *jobload.Job, o Options) operation.Place {
+// placeOfRun returns where a start puts the run of a job.
+func placeOfRun(env *operation.Env, j *jobload.Job, o Options) operation.Place {
 	return env.PlaceOf(cmp.Or(o.Backend, operation.Local), j.Spec.Setting)
 }
 
-// Admit takes the steps of a start that need the job file. They precede a detached start, whose process lacks that file.
-func Admit(ctx context.Context, env *operation.Env, j *jobload.Job, o Options) error {
+// admit takes the steps of a start that need the job file. They precede a detached start, whose process lacks that file.
+func admit(ctx context.Context, env *operation.Env, j *jobload.Job, o Options) error {
 	if j.UsesPreviousStart && j.Options.PreviousStart.IsZero() {
 		return apierror.From(job.RefusedNoWindow.Mark(apierror.Usage("start job "+j.Name,
 			"start it from its page, or name a range that no other run loads: -p 'previousStart=2026-03-01 02:00' -p 'now=2026-03-02 02:00'",
 			"it has ${previousStart}, which only the server of a team knows")), nil)
 	}
-	at := PlaceOf(env, j, o)
+	at := placeOfRun(env, j, o)
 	if err := refuseLoadedWindow(ctx, env, j, o); err != nil {
 		op := env.Begin("")
 		defer op.End(new(error))
@@ -68,7 +93,7 @@ func Admit(ctx context.Context, env *operation.Env, j *jobload.Job, o Options) e
 }
 
 func startAdmitted(ctx context.Context, env *operation.Env, j *jobload.Job, o Options) (run *runhandle.Run, err error) {
-	at := PlaceOf(env, j, o)
+	at := placeOfRun(env, j, o)
 	if o.RunID == "" && o.TaskID != "" && !j.Spec.Repeats() {
 		if o.RunID, err = runOfTask(ctx, env, j, at, o.TaskID); err != nil {
 			return nil, err

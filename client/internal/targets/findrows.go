@@ -14,8 +14,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// FindRows names a table, a partition or a folder that the job would write, and that has rows; "" if all are empty or
-// missing.
+// FindRows names a table, a partition or a folder that the job would write, and that has rows; "" if all are empty or missing.
+// For a job that deletes its day first, only the rows of that day count. It returns an error if a target cannot tell.
 func FindRows(ctx context.Context, env *operation.Env, j *jobload.Job) (_ string, err error) {
 	op := env.Begin("")
 	defer op.End(&err)

@@ -20,21 +20,26 @@ import (
 // The permission for mass deletes is an answer in the ledger of the target. The record of a sync has it too, because a stream
 // reads no ledger. Either of them lifts the guard of a sync.
 
-// MassDeleteGuard says whether a run may delete most rows of one table; see client.MassDeleteGuard.
+// MassDeleteGuard says whether a run may delete most rows of one table.
 type MassDeleteGuard struct {
-	Table          string
-	Target         string
-	IsAllowed      bool
-	IsAllowedByJob bool
-	IsSynced       bool
+	// Table is set for a job with many tables. Target names the table, the index or the folder that the job writes.
+	Table  string `json:"table,omitempty"`
+	Target string `json:"target"`
+	// IsAllowed says that the target has the permission of `weft mass-delete allow`.
+	IsAllowed bool `json:"allowed"`
+	// IsAllowedByJob says that the job has sync.allowMassDelete for the table, which needs no permission.
+	IsAllowedByJob bool `json:"allowed_by_job"`
+	// IsSynced is false until the target has the record of a sync.
+	IsSynced bool `json:"synced"`
 }
 
-// MassDeleteGuards describes the selected tables from which a job removes rows.
+// MassDeleteGuards describes the selected tables from which a job removes rows; see [jobload.Job.WithTable]. It changes nothing.
 func MassDeleteGuards(ctx context.Context, env *operation.Env, j *jobload.Job) ([]MassDeleteGuard, error) {
 	return changeGuards(ctx, env, j, nil)
 }
 
-// AllowMassDeletes lets each later run delete any number of rows in the selected tables, also one that is running.
+// AllowMassDeletes lets each later run delete any number of rows in the selected tables, also one that is running. The
+// target keeps that permission. With isAllowed false, it takes the permission back.
 func AllowMassDeletes(ctx context.Context, env *operation.Env, j *jobload.Job, isAllowed bool) ([]MassDeleteGuard, error) {
 	return changeGuards(ctx, env, j, &isAllowed)
 }

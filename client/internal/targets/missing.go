@@ -10,7 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
-// Missing compares the catalogues of a job's source and target as they are now.
+// Missing compares the catalogues of a job's source and target as they are now. It returns each missing object with its
+// reason and its SQL, the worst first. It changes nothing.
 func Missing(ctx context.Context, env *operation.Env, j *jobload.Job) (items []catalogues.Item, err error) {
 	op := env.Begin("")
 	defer op.End(&err)

@@ -14,9 +14,11 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Scratch is a table that weft doctor --target has taken for its trial; see client.Scratch.
+// Scratch is a table that weft doctor --target has taken for its trial.
 type Scratch struct {
-	Plugin     string
+	// Plugin is the name of its writer.
+	Plugin string
+	// ReaderKeys names the settings of that plugin's reader.
 	ReaderKeys []string
 
 	op     *operation.Op
@@ -24,7 +26,8 @@ type Scratch struct {
 	remove func(context.Context) error
 }
 
-// NewScratch makes the target of a job with one table ready for a trial.
+// NewScratch makes the target of a job with one table ready for a trial. It refuses a target whose name lacks the mark, which
+// is a random text. The caller must call Remove.
 func NewScratch(ctx context.Context, env *operation.Env, j *jobload.Job, mark string) (_ *Scratch, err error) {
 	s := &Scratch{op: env.Begin("")}
 	defer func() {

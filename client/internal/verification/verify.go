@@ -19,26 +19,36 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Result is the comparison of a target with what a run wrote to it; see client.Verification.
+// Result is the comparison of a target with what a run wrote to it.
 type Result struct {
-	RunID    string
-	State    string
-	ExitCode int
+	// RunID names the run.
+	RunID string `json:"run_id"`
+	// State is "verified", "mismatch", or "incomplete" if nothing differs but the run has not succeeded.
+	// With many tables it is that of the worst table.
+	State string `json:"state"`
+	// ExitCode is the code with which the command exits.
+	ExitCode int `json:"exit_code"`
+	// Report has the number of Units and Rows, their Hash, and the Mismatches.
 	*verify.Report
-	Diff   *diff.Table
-	Tables []Table
+	// Diff is set if a synced table was compared with its source. The Report then has neither Units nor a Hash.
+	Diff *diff.Table `json:"diff,omitempty"`
+	// Tables has the tables of a run with many tables, and their Mismatches.
+	Tables []Table `json:"tables,omitempty"`
 }
 
-// Table is the Result of one table; see client.TableVerification.
+// Table is the Result of one table. Its State is "unverified" if the table could not be compared.
+// Cause and Hint then say why.
 type Table struct {
-	Table  string
-	Target string
+	// Table is the name of the table, and Target is where its rows went.
+	Table  string `json:"table"`
+	Target string `json:"target"`
 	Result
-	Cause string
-	Hint  string
+	// Cause says why the table could not be verified, and Hint what to do.
+	Cause string `json:"cause,omitempty"`
+	Hint  string `json:"hint,omitempty"`
 }
 
-// The states of a Verification.
+// The states of a Result.
 const (
 	verified   = "verified"
 	incomplete = "incomplete"
@@ -60,7 +70,8 @@ var (
 	errNoHashes = errors.New(`the job has "verify": "off", so no hashes were kept`)
 )
 
-// Verify reads the rows that the run wrote, and compares their number and their hashes with its journal.
+// Verify reads the rows that the run wrote, and compares their number and their hashes with its journal. If that
+// does not describe the table of a sync, Verify compares the table with its source, as weft diff does. It changes nothing.
 func Verify(ctx context.Context, r *runhandle.Run) (v *Result, err error) {
 	err = r.WithTables(ctx, func(l openrun.Tables) (err error) {
 		v, err = verifyTables(ctx, l)
@@ -115,7 +126,7 @@ func verifyTables(ctx context.Context, l openrun.Tables) (*Result, error) {
 	return all, nil
 }
 
-// tableVerification turns the answer of verify into an entry of Verification.Tables.
+// tableVerification turns the answer of verify into an entry of Result.Tables.
 func tableVerification(r *openrun.Run, v *Result, err error) Table {
 	out := Table{Table: r.Table.Name, Target: r.Table.Target,
 		Result: Result{RunID: r.ID, State: incomplete, ExitCode: errcode.ExitFailed, Report: emptyReport()}}

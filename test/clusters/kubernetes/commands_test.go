@@ -139,7 +139,7 @@ func TestGoAPI(t *testing.T) {
 	must(t, err)
 	job, err := c.Load(generatedJob(t, "api"), client.LoadOptions{})
 	must(t, err)
-	run, err := c.Start(t.Context(), job, client.StartOptions{Backend: c.Cluster(), Detach: true})
+	run, err := c.Start(t.Context(), job, client.StartOptions{Backend: client.Kubernetes, Detach: true})
 	must(t, err)
 	result, err := run.Wait(t.Context(), client.WaitOptions{})
 	must(t, err)

@@ -37,9 +37,9 @@ func checkTinyTables(t *testing.T, m *meter) {
 	m.check(t, "idle tables", o)
 
 	o.With = []string{"schema"}
-	dbrig.Must(m.client.Cutover(t.Context(), m.load(t, o), client.CutoverOptions{Prepare: true}))(t)
+	dbrig.Must(m.inner.Cutover(t.Context(), m.save(t, o), true))(t)
 	m.checkCall(t, "cut-over", func() {
-		report := dbrig.Must(m.client.Cutover(t.Context(), m.load(t, o), client.CutoverOptions{}))(t)
+		report := dbrig.Must(m.inner.Cutover(t.Context(), m.save(t, o), false))(t)
 		if report.State != cutover.Done {
 			t.Fatalf("the cut-over has ended with %+v", report)
 		}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/clienttest"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 	"github.com/weft-hadoop/weft/test/rig/proxy"
@@ -29,6 +30,7 @@ type meter struct {
 	source, target *dbrig.Database
 	link           *proxy.Proxy
 	client         *client.Client
+	inner          *clienttest.Client
 	dir            string
 	// statementsQuery and logQuery return counters of the whole server.
 	statementsQuery, logQuery string
@@ -42,6 +44,7 @@ func newMeter(t *testing.T, source, target *dbrig.Database, environ ...string) *
 	m.target.Address = m.source.Address
 	environ = append(environ, "HOME="+m.dir, "WEFT_SOURCE_PASSWORD=test", "WEFT_TARGET_PASSWORD=test")
 	m.client = dbrig.Must(client.New(client.Options{Environ: environ}))(t)
+	m.inner = dbrig.Must(clienttest.New(client.Options{Environ: environ}))(t)
 	return m
 }
 
@@ -74,8 +77,8 @@ func (m *meter) total(t *testing.T) work {
 	return work{counter(m.statementsQuery), m.link.RoundTrips(), counter(m.logQuery) >> 10, int64(memory.Mallocs), m.requests()}
 }
 
-// load builds a job with two slots.
-func (m *meter) load(t *testing.T, o client.CopyOptions) *client.Job {
+// save builds a job with two slots, and returns its file.
+func (m *meter) save(t *testing.T, o client.CopyOptions) string {
 	t.Helper()
 	o.Slots = 2
 	built := dbrig.Must(m.client.BuildCopy(t.Context(), o))(t)
@@ -83,7 +86,13 @@ func (m *meter) load(t *testing.T, o client.CopyOptions) *client.Job {
 	if err := os.WriteFile(file, built.Text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return dbrig.Must(m.client.Load(file, client.LoadOptions{}))(t)
+	return file
+}
+
+// load builds and loads a job with two slots.
+func (m *meter) load(t *testing.T, o client.CopyOptions) *client.Job {
+	t.Helper()
+	return dbrig.Must(m.client.Load(m.save(t, o), client.LoadOptions{}))(t)
 }
 
 // run lets a job succeed.

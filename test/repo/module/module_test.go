@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/fstest"
 
 	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/rig"
@@ -113,6 +114,49 @@ func TestClient(t *testing.T) {
 	call(t, environ, 0, []string{"nightly", job}, "nothing was moved this time", "1000 rows, verified")
 	call(t, environ, 0, []string{"myweft", "status", "nightly"}, "SUCCEEDED  nightly")
 	call(t, environ, 2, []string{"nightly", job + ".missing"}, "squares.json.missing")
+}
+
+func TestPromisedNamesWork(t *testing.T) {
+	work := t.TempDir()
+	if err := os.CopyFS(work+"/in", fstest.MapFS{"orders.csv": {Data: []byte("id,n\n1,10\n2,20\n3,x\n")}, "people.csv": {Data: []byte("id,name\n1,ann\n2,bob\n")}}); err != nil {
+		t.Fatal(err)
+	}
+	var events strings.Builder
+	cmd := exec.CommandContext(t.Context(), program(t, "promised"))
+	cmd.Dir, cmd.Env, cmd.Stderr = work, []string{"HOME=" + t.TempDir()}, &events
+	out, err := cmd.Output()
+	const want = `check: true
+plan: 2 tables
+copy: 4 rows
+status: SUCCEEDED
+verify: verified
+logs: true
+table: orders 2
+dirty: column n
+export: 1
+replay: 1
+diff of job: equal
+diff: equal
+position was: 2
+position is: 1
+position of orders: 1
+position of people: 2
+positions: 3
+active: endless
+kill: KILLED
+cancel: KILLED
+shown with password: false
+revealed: true
+mistake: exit code 2 true
+doctor: true
+clean: dry run true
+own plugin: true
+back ends: local yarn kubernetes
+page: 200 true
+`
+	if err != nil || string(out) != want {
+		t.Errorf("the program has ended with %v, and has printed\n%s\nwant\n%s\n%s", err, out, want, &events)
+	}
 }
 
 // A program without cli.Main must never be sent to the nodes, where it would do its own work again.

@@ -8,8 +8,15 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/notices"
+	"github.com/weft-hadoop/weft/client/internal/operation"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/client/internal/start"
+	"github.com/weft-hadoop/weft/client/internal/targets"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
@@ -56,21 +63,21 @@ func noticeOf(r scheduler.Run) error {
 
 func (d *Dispatcher) notify(ctx context.Context, a scheduler.Action, cause error) {
 	params := cmp.Or(a.Schedule, new(scheduler.Schedule)).Params
-	d.o.Client.NotifyFailure(ctx, d.path(a.File), params, d.BackendOf(&a.Run), cause)
+	notices.NotifyFailure(ctx, d.o.Client, d.path(a.File), params, d.BackendOf(&a.Run), cause)
 }
 
 // BackendOf returns where a run executes.
-func (d *Dispatcher) BackendOf(r *scheduler.Run) client.Backend {
+func (d *Dispatcher) BackendOf(r *scheduler.Run) operation.Backend {
 	if r.OnCluster {
 		return d.o.Client.Cluster()
 	}
-	return client.Local
+	return operation.Local
 }
 
 // look asks for the state of a run. The run is nil if it has no folder.
-func (d *Dispatcher) look(ctx context.Context, r scheduler.Run) (*client.Run, scheduler.Outcome, error) {
-	run, err := d.o.Client.Find(ctx, r.ID, client.FindOptions{Backend: d.BackendOf(&r)})
-	var status *client.Status
+func (d *Dispatcher) look(ctx context.Context, r scheduler.Run) (*runhandle.Run, scheduler.Outcome, error) {
+	run, err := runhandle.Find(ctx, d.o.Client, r.ID, runhandle.FindOptions{Backend: d.BackendOf(&r)})
+	var status *backend.Status
 	if err == nil {
 		status, err = run.Status(ctx)
 	}
@@ -103,7 +110,7 @@ func (d *Dispatcher) start(ctx context.Context, a scheduler.Action) scheduler.Ou
 	}
 	err = d.record(a)
 	if err == nil {
-		_, err = run.Resume(ctx, client.ResumeOptions{Detach: true})
+		_, err = start.Resume(ctx, run, start.ResumeOptions{Detach: true})
 	}
 	if err != nil {
 		return d.refuse(ctx, a, err)
@@ -114,7 +121,7 @@ func (d *Dispatcher) start(ctx context.Context, a scheduler.Action) scheduler.Ou
 // startPlanned loads the job file anew, because an editor may have corrected it since the last try.
 func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen scheduler.Outcome) scheduler.Outcome {
 	r := a.Run
-	_ = d.o.Client.ReloadConnections() // the old ones stay, and the page of connections shows the error
+	_ = connections.Reload(d.o.Client) // the old ones stay, and the page of connections shows the error
 	j, err := d.load(a.File, a.Schedule, r)
 	if err == nil {
 		err = checkPlanned(j, r)
@@ -122,7 +129,7 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 	if err == nil && a.Schedule.InFile { // nobody has installed it, so nothing else has refused it
 		err = d.checkInstallable(a.File, a.Schedule)
 	}
-	if err == nil && !j.UsesPreviousStart() {
+	if err == nil && !j.UsesPreviousStart {
 		err = d.checkMissedDate(ctx, a)
 	}
 	if err != nil {
@@ -130,7 +137,7 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 	}
 	hasFailed := seen.HasBegun && seen.State != scheduler.Succeeded
 	if r.NeedsEmpty && !hasFailed && !d.mayReplace(j, r) { // a run that has begun may find its own rows
-		filled, err := d.o.Client.FindRows(ctx, j)
+		filled, err := targets.FindRows(ctx, d.o.Client, j)
 		if err != nil {
 			return d.refuse(ctx, a, err)
 		}
@@ -141,7 +148,7 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 			return scheduler.Outcome{State: scheduler.Skipped, Code: errcode.Exists, Cause: filled + " has rows, so only an editor can load this day"}
 		}
 	}
-	if r.Kind == scheduler.BackFill && !j.UsesPreviousStart() && (r.Again != "" || seen.State != scheduler.Succeeded) {
+	if r.Kind == scheduler.BackFill && !j.UsesPreviousStart && (r.Again != "" || seen.State != scheduler.Succeeded) {
 		if outcome, isEnded := d.skipIfAppended(ctx, a); isEnded {
 			return outcome
 		}
@@ -149,7 +156,7 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 	if err := d.record(a); err != nil {
 		return d.refuse(ctx, a, err)
 	}
-	_, err = d.o.Client.Start(ctx, j, client.StartOptions{Backend: d.BackendOf(&r), RunID: r.ID, LogicalDate: r.Planned.Format(time.RFC3339),
+	_, err = start.Job(ctx, d.o.Client, j, start.Options{Backend: d.BackendOf(&r), RunID: r.ID, LogicalDate: r.Planned.Format(time.RFC3339),
 		By: cmp.Or(r.By, ScheduleUser), Again: r.Again, AcceptChanged: hasFailed || r.Again != "", Detach: true})
 	if err == nil {
 		return scheduler.Outcome{State: scheduler.Running}
@@ -169,8 +176,8 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 }
 
 // mayReplace reports whether Run now may start a job although its target has rows. It then does what the job does each night.
-func (d *Dispatcher) mayReplace(j *client.Job, r scheduler.Run) bool {
-	spec := (*job.Spec)(j.Spec())
+func (d *Dispatcher) mayReplace(j *jobload.Job, r scheduler.Run) bool {
+	spec := j.Spec.Masked()
 	return r.IsLatest && !spec.HasTables() && jobledger.Options{Spec: spec, Registry: d.o.Registry, Run: "check"}.ReplacesItsRows()
 }
 
@@ -180,7 +187,7 @@ const reloadAdvice = "To load the date again, remove its rows, and call weft run
 // skipIfAppended ends a back-fill whose date the ledger would refuse in all tables. That date is not missing.
 func (d *Dispatcher) skipIfAppended(ctx context.Context, a scheduler.Action) (_ scheduler.Outcome, isEnded bool) {
 	r := a.Run
-	earlier, err := d.o.Client.FindEarlierAppend(ctx, d.path(a.File), loadOptions(a.Schedule, r), r.ID, d.BackendOf(&r))
+	earlier, err := start.FindEarlierAppend(ctx, d.o.Client, d.path(a.File), loadOptions(a.Schedule, r), r.ID, d.BackendOf(&r))
 	if err != nil || earlier == nil || !earlier.HasAllTables { // the run meets the same error or refusal, and explains it
 		return scheduler.Outcome{}, false
 	}
@@ -189,11 +196,11 @@ func (d *Dispatcher) skipIfAppended(ctx context.Context, a scheduler.Action) (_ 
 }
 
 // checkPlanned refuses a job that an editor has changed so that it no longer suits its planned run.
-func checkPlanned(j *client.Job, r scheduler.Run) error {
+func checkPlanned(j *jobload.Job, r scheduler.Run) error {
 	switch {
-	case (*job.Spec)(j.Spec()).Repeats():
+	case j.Spec.Repeats():
 		return errcode.New(errcode.Usage, "start "+j.Name, job.RefusedContinuous.Mark(errors.New("it has the setting every, so remove its schedule, and start it once")))
-	case r.Kind == scheduler.BackFill && !j.UsesClock():
+	case r.Kind == scheduler.BackFill && !j.UsesClock:
 		return errcode.New(errcode.Usage, "back-fill "+j.Name, job.RefusedNoDate.Mark(errors.New("it has no ${today}, ${yesterday} or ${now} any more")))
 	}
 	return nil
@@ -211,11 +218,11 @@ func (d *Dispatcher) refuse(ctx context.Context, a scheduler.Action, err error) 
 }
 
 // outcomeOf takes nil for an active run.
-func outcomeOf(r *client.Result) scheduler.Outcome {
+func outcomeOf(r *job.Result) scheduler.Outcome {
 	switch {
 	case r == nil:
 		return scheduler.Outcome{State: scheduler.Running, HasBegun: true}
-	case r.State == client.Succeeded:
+	case r.State == job.StateSucceeded:
 		return scheduler.Outcome{State: scheduler.Succeeded, HasBegun: true, Tally: tallyOf(r)}
 	}
 	if backend.OutcomeOf(r).IsStopped {
@@ -230,8 +237,8 @@ func outcomeOf(r *client.Result) scheduler.Outcome {
 }
 
 // detailsOf describes a run that has not succeeded. The facts of a run with many tables are in its tables.
-func detailsOf(r *client.Result) *scheduler.Details {
-	for _, t := range job.WithOwnCause(slices.DeleteFunc(slices.Clone(r.Tables), func(t client.TableResult) bool { return t.State != client.Failed })) {
+func detailsOf(r *job.Result) *scheduler.Details {
+	for _, t := range job.WithOwnCause(slices.DeleteFunc(slices.Clone(r.Tables), func(t job.TableResult) bool { return t.State != job.StateFailed })) {
 		if t.Reason == r.Reason || r.Reason == plugins.ReasonUnknown {
 			return &scheduler.Details{Table: t.Table, Facts: t.Facts.Brief()}
 		}
@@ -240,7 +247,7 @@ func detailsOf(r *client.Result) *scheduler.Details {
 }
 
 // tallyOf returns nil if a run has not counted its rows.
-func tallyOf(r *client.Result) *scheduler.Tally {
+func tallyOf(r *job.Result) *scheduler.Tally {
 	outcome := backend.OutcomeOf(r)
 	if !outcome.IsCounted {
 		return nil
@@ -249,10 +256,10 @@ func tallyOf(r *client.Result) *scheduler.Tally {
 }
 
 func outcomeOfError(err error) scheduler.Outcome {
-	problem, isKnown := errors.AsType[*client.Error](err)
+	problem, isKnown := errors.AsType[*apierror.Error](err)
 	if !isKnown {
 		report := errcode.ReportOf(err)
-		problem = &client.Error{Code: report.Code, Message: report.Message, Retry: errcode.RetryOf(err), Facts: job.Facts{Refusal: job.RefusalOf(err)}}
+		problem = &apierror.Error{Code: report.Code, Message: report.Message, Retry: errcode.RetryOf(err), Facts: job.Facts{Refusal: job.RefusalOf(err)}}
 	}
 	cause := problem.Message
 	for _, d := range problem.Diagnostics {

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/targets"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 )
 
@@ -38,7 +40,7 @@ func (d *Dispatcher) BackFill(ctx context.Context, file string, days scheduler.D
 	if err != nil {
 		return 0, &RangeError{err}
 	}
-	_ = d.o.Client.ReloadConnections() // the old ones stay, and the page of connections shows the error
+	_ = connections.Reload(d.o.Client) // the old ones stay, and the page of connections shows the error
 	if err := d.refuseUndated(file, s, runs); err != nil {
 		return 0, err
 	}
@@ -83,7 +85,7 @@ func (d *Dispatcher) hasRows(ctx context.Context, file string, s *scheduler.Sche
 	if err != nil {
 		return false, err
 	}
-	filled, err := d.o.Client.FindRows(ctx, j)
+	filled, err := targets.FindRows(ctx, d.o.Client, j)
 	return filled != "", err
 }
 

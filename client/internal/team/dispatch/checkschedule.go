@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"errors"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // CheckSchedule returns the reason why the server would refuse a schedule, or each of its starts, if a job file had it.
-func (d *Dispatcher) CheckSchedule(file string, o client.ScheduleOptions, after []string) error {
+func (d *Dispatcher) CheckSchedule(file string, o schedules.Options, after []string) error {
 	stored, err := d.o.Folder.Schedules()
 	if err != nil {
 		return err
@@ -21,7 +21,7 @@ func (d *Dispatcher) CheckSchedule(file string, o client.ScheduleOptions, after 
 		return errcode.New(errcode.Usage, "schedule "+file, errors.New(fault))
 	}
 	s := cmp.Or(changes[file], stored[file])
-	o.At, o.Zone, o.Scheduler = s.At, s.Zone, client.Server
-	_, err = d.o.Client.PlanSchedule(d.path(file), o)
+	o.At, o.Zone, o.Scheduler = s.At, s.Zone, schedules.Server
+	_, err = schedules.Plan(d.o.Client, d.path(file), o)
 	return err
 }

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/backend"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/client/internal/team/versions"
@@ -106,7 +106,7 @@ func (w *week) runDataXWeb(day int) {
 
 func (w *week) startServer() {
 	folder := team.Folder{Jobs: w.folder}
-	c := dbrig.Must(client.New(client.Options{Environ: []string{"HOME=" + w.Home}, Program: dbrig.Program.Path(w.t)}))(w.t)
+	c := dbrig.Must(operation.New(operation.Options{Environ: []string{"HOME=" + w.Home}, Program: dbrig.Program.Path(w.t)}))(w.t)
 	registry := dbrig.Must(plugins.NewRegistry(new(backend.Config).AllPlugins(nil)...))(w.t)
 	server := dbrig.Must(Open(Options{Client: c, Registry: registry, Folder: folder, Versions: &versions.Store{Folder: folder},
 		Config: scheduler.Config{MaxRuns: 8, MaxRunsPerConnection: 8, LateAfter: 24 * time.Hour}}))(w.t)

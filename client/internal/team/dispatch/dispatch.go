@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/client/internal/team/versions"
@@ -27,7 +27,7 @@ import (
 
 // Options configure a Dispatcher. Open sets Config.Boot.
 type Options struct {
-	Client   *client.Client
+	Client   *operation.Env
 	Folder   team.Folder
 	Versions *versions.Store
 	Config   scheduler.Config

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/schedules"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
@@ -177,6 +177,6 @@ func entryOfChange(file string, s *scheduler.Schedule) audit.Entry {
 
 // checkInstallable returns the error with which weft schedule would refuse a schedule, as one that appends a date twice.
 func (d *Dispatcher) checkInstallable(file string, s *scheduler.Schedule) error {
-	_, err := d.o.Client.PlanSchedule(d.path(file), client.ScheduleOptions{At: s.At, Zone: s.Zone, Scheduler: client.Server})
+	_, err := schedules.Plan(d.o.Client, d.path(file), schedules.Options{At: s.At, Zone: s.Zone, Scheduler: schedules.Server})
 	return err
 }

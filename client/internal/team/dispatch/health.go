@@ -6,8 +6,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/backend/monitor"
+	"github.com/weft-hadoop/weft/client/internal/notices"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
@@ -103,7 +104,7 @@ func (o *outage) tell(ctx context.Context, cause error, now time.Time) {
 	problem := errcode.New(errcode.ServerStalled, "the scheduler does not work", cause)
 	if o.isDue(monitor.ServerName, now) {
 		o.report(problem)
-		d.o.Client.NotifyFailure(ctx, monitor.ServerName, nil, client.Local, problem)
+		notices.NotifyFailure(ctx, d.o.Client, monitor.ServerName, nil, operation.Local, problem)
 	}
 	if errors.Is(cause, errHangs) { // the state of the jobs cannot be read
 		return

@@ -7,7 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/route"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -32,12 +34,12 @@ const brokenPause = 10 * time.Second
 func (d *Dispatcher) path(file string) string { return filepath.Join(d.o.Folder.Jobs, file) }
 
 // load loads a job file for a planned run.
-func (d *Dispatcher) load(file string, s *scheduler.Schedule, r scheduler.Run) (*client.Job, error) {
-	return d.o.Client.Load(d.path(file), loadOptions(s, r))
+func (d *Dispatcher) load(file string, s *scheduler.Schedule, r scheduler.Run) (*jobload.Job, error) {
+	return jobload.Load(d.o.Client, d.path(file), loadOptions(s, r))
 }
 
-func loadOptions(s *scheduler.Schedule, r scheduler.Run) client.LoadOptions {
-	return client.LoadOptions{Params: s.Params, Dialect: s.Dialect, Strict: s.Strict, Now: r.Planned, PreviousStart: r.Previous}
+func loadOptions(s *scheduler.Schedule, r scheduler.Run) jobload.Options {
+	return jobload.Options{Params: s.Params, Dialect: s.Dialect, Strict: s.Strict, Now: r.Planned, PreviousStart: r.Previous}
 }
 
 // describe reads a job file that has changed, and keeps its text as a version. It returns false for one that does not load,
@@ -53,13 +55,13 @@ func (d *Dispatcher) describe(file string, s *scheduler.Schedule) (_ scheduler.F
 		return scheduler.Facts{}, false
 	}
 	_ = d.o.Versions.AddFromDisk(file) // the page of the versions tries again, and shows the error
-	_ = d.o.Client.ReloadConnections() // the old ones stay, and the page of connections shows the error
+	_ = connections.Reload(d.o.Client) // the old ones stay, and the page of connections shows the error
 	j, err := d.load(file, s, scheduler.Run{Planned: time.Now()})
 	d.described[file] = description{stamp: stamp, at: time.Now(), isBroken: err != nil}
 	if err != nil {
 		return scheduler.Facts{}, false
 	}
-	facts := scheduler.Facts{IgnoresDate: !j.UsesClock(), HasWindow: j.UsesPreviousStart(), MayAppend: d.mayAppend(j), Connections: ConnectionsOf(j.Spec())}
+	facts := scheduler.Facts{IgnoresDate: !j.UsesClock, HasWindow: j.UsesPreviousStart, MayAppend: d.mayAppend(j), Connections: ConnectionsOf(j.Spec.Masked())}
 	if other, err := d.load(file, s, anyRun()); err == nil {
 		facts.IsStaging, facts.Digest = d.isStaging(j, other), digestOf(other)
 	}
@@ -67,8 +69,8 @@ func (d *Dispatcher) describe(file string, s *scheduler.Schedule) (_ scheduler.F
 }
 
 // mayAppend returns scheduler.Facts.MayAppend.
-func (d *Dispatcher) mayAppend(j *client.Job) bool {
-	jobs, _ := jobledger.JobsOfRules((*job.Spec)(j.Spec()), d.o.Registry)
+func (d *Dispatcher) mayAppend(j *jobload.Job) bool {
+	jobs, _ := jobledger.JobsOfRules(j.Spec.Masked(), d.o.Registry)
 	for _, spec := range jobs {
 		if (jobledger.Options{Spec: spec, Registry: d.o.Registry, Run: "check"}).SecondRun() != jobledger.KeepsRowsOnce {
 			return true
@@ -78,8 +80,8 @@ func (d *Dispatcher) mayAppend(j *client.Job) bool {
 }
 
 // isStaging returns scheduler.Facts.IsStaging. It compares the job of today with that of another date.
-func (d *Dispatcher) isStaging(today, other *client.Job) bool {
-	spec := (*job.Spec)(today.Spec())
+func (d *Dispatcher) isStaging(today, other *jobload.Job) bool {
+	spec := today.Spec.Masked()
 	if spec.HasTables() {
 		return false
 	}
@@ -87,7 +89,7 @@ func (d *Dispatcher) isStaging(today, other *client.Job) bool {
 		return false
 	}
 	reads, writes := spec.LoadSettings()
-	otherReads, otherWrites := (*job.Spec)(other.Spec()).LoadSettings()
+	otherReads, otherWrites := other.Spec.Masked().LoadSettings()
 	goesOn := spec.Setting.NewFiles || jobledger.Options{Spec: spec, Registry: d.o.Registry, Run: "check"}.HasPosition()
 	return writes == otherWrites && (reads != otherReads || goesOn)
 }
@@ -99,9 +101,9 @@ func anyRun() scheduler.Run {
 }
 
 // ConnectionsOf names the servers of a job for their limit. A database without a server counts by its file.
-func ConnectionsOf(spec *client.Spec) (names []string) {
-	from, to := spec.Endpoints()
-	for _, end := range []client.Endpoint{from, to} {
+func ConnectionsOf(spec *job.Spec) (names []string) {
+	from, to := route.Endpoints(spec)
+	for _, end := range []route.Endpoint{from, to} {
 		if name := cmp.Or(end.Host, end.Database); name != "" && !slices.Contains(names, name) {
 			names = append(names, name)
 		}

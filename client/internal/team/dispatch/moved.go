@@ -13,7 +13,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/connections"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/client/internal/team/audit"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
@@ -34,8 +36,8 @@ func (d *Dispatcher) digestOfFile(file string, s *scheduler.Schedule) string {
 }
 
 // digestOf returns scheduler.Facts.Digest for a job that was loaded with anyRun.
-func digestOf(j *client.Job) string {
-	spec := (*job.Spec)(j.Spec())
+func digestOf(j *jobload.Job) string {
+	spec := j.Spec.Masked()
 	reads, writes := spec.LoadSettings()
 	rules, _ := json.Marshal(spec.Rules) // they come from JSON
 	return team.NameFor(reads + writes + string(rules))
@@ -57,7 +59,7 @@ func (d *Dispatcher) followMoves(stored map[string]*scheduler.Schedule) (map[str
 		if len(missing) == 0 {
 			break
 		}
-		_ = d.o.Client.ReloadConnections() // the old ones stay, and the page of connections shows the error
+		_ = connections.Reload(d.o.Client) // the old ones stay, and the page of connections shows the error
 		digest, own := d.digestOfFile(file, s), d.Job(file)
 		i := slices.IndexFunc(missing, func(j *scheduler.Job) bool { return j.Digest == digest })
 		if i < 0 || own.Digest == digest && own.PlannedUntil.After(missing[i].PlannedUntil) {
@@ -123,7 +125,7 @@ func (d *Dispatcher) checkMissedDate(ctx context.Context, a scheduler.Action) er
 		if !planned.After(r.Planned) {
 			break
 		}
-		earlier, err := d.o.Client.FindEarlierAppend(ctx, d.path(a.File), loadOptions(s, scheduler.Run{Planned: planned}), r.ID, d.BackendOf(&r))
+		earlier, err := start.FindEarlierAppend(ctx, d.o.Client, d.path(a.File), loadOptions(s, scheduler.Run{Planned: planned}), r.ID, d.BackendOf(&r))
 		if err != nil || earlier == nil { // the run meets the same error, and explains it
 			continue
 		}

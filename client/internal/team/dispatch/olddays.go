@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/client/internal/start"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -39,7 +40,7 @@ func (d *Dispatcher) refuseUndated(file string, s *scheduler.Schedule, runs []sc
 			return err
 		}
 		other, err := d.load(file, s, scheduler.Run{Planned: old[0].AddDate(-1, -1, -1)})
-		if err != nil || !d.readsPresentRows((*job.Spec)(one.Spec()), (*job.Spec)(other.Spec())) {
+		if err != nil || !d.readsPresentRows(one.Spec.Masked(), other.Spec.Masked()) {
 			return err
 		}
 	}
@@ -75,6 +76,6 @@ func (d *Dispatcher) isOvertaken(ctx context.Context, file string, s *scheduler.
 	if r.Again != "" { // an editor needs the refused run, whose page has the question
 		return false
 	}
-	newer, _ := d.o.Client.FindNewerLoad(ctx, d.path(file), loadOptions(s, r), r.ID, d.BackendOf(&r)) // the run meets the same error, and explains it
+	newer, _ := start.FindNewerLoad(ctx, d.o.Client, d.path(file), loadOptions(s, r), r.ID, d.BackendOf(&r)) // the run meets the same error, and explains it
 	return newer != ""
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client/internal/identity"
+	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
@@ -58,7 +59,7 @@ func (d *Dispatcher) followReturns() (all error) {
 
 // haveOneRoute compares the source and the target of two texts. It is also true if they are not known, as without a version.
 func (d *Dispatcher) haveOneRoute(file string, old, text []byte) bool {
-	before, after := d.o.Client.Summarize(d.path(file), old), d.o.Client.Summarize(d.path(file), text)
+	before, after := jobload.Summarize(d.o.Client, d.path(file), old), jobload.Summarize(d.o.Client, d.path(file), text)
 	return before == nil || after == nil || before.Route == after.Route || before.Route == "" || after.Route == ""
 }
 

@@ -1,4 +1,6 @@
-package client
+// Package cutoverjob carries out weft cutover for a job or a run. It gives internal/migrate/cutover the syncs and the
+// comparisons that it asks for.
+package cutoverjob
 
 import (
 	"cmp"
@@ -17,14 +19,14 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
-// The defaults of CutoverOptions.
+// The defaults of Options.
 const (
 	DefaultProofAge = 24 * time.Hour
 	DefaultIdle     = time.Second
 )
 
-// CutoverOptions are the flags of weft cutover.
-type CutoverOptions struct {
+// Options are the flags of weft cutover.
+type Options struct {
 	// DryRun only says whether the move is ready. Prepare also catches up, completes the tables and renews old proofs. Both
 	// leave the mirror open, so the application may still write.
 	DryRun, Prepare bool
@@ -45,36 +47,30 @@ type CutoverOptions struct {
 	// DetectWay lets a job by log compare its tables instead, if the mirror has never followed a log.
 	DetectWay bool
 	// Reverse is a sync from the target into the source. The cut-over lets it begin without a copy, but does not start it.
-	Reverse *Job
-	// Wait, if set, waits for each sync of the cut-over in place of [Run.Wait], for example to show its progress.
-	Wait func(context.Context, *Run) (*Result, error)
+	Reverse *jobload.Job
+	// Wait, if set, waits for each sync of the cut-over in place of [runhandle.Run.Wait], for example to show its progress.
+	Wait func(context.Context, *runhandle.Run) (*job.Result, error)
 }
 
-// Cutover is the result of a cut-over. Its JSON form is that of `weft cutover -o json`.
-type Cutover = cutover.Report
-
-// CutoverFinding is a problem or a note of a Cutover.
-type CutoverFinding = cutover.Finding
-
-// Cutover turns the target of a sync into the database of an application. It catches up, proves that the rows are equal,
+// OfJob turns the target of a sync into the database of an application. It catches up, proves that the rows are equal,
 // closes the mirror and finishes the schema. The same call continues after a kill. Its syncs run in this process.
-// Check Cutover.State: an error only means that the mirror is still open.
-func (c *Client) Cutover(ctx context.Context, j *Job, o CutoverOptions) (_ *Cutover, err error) {
-	op := c.env.Begin("")
-	defer end(op, &err)
-	spec, err := jobload.OpenJob(ctx, op, j.internal())
+// Check the State of the report: an error only means that the mirror is still open.
+func OfJob(ctx context.Context, env *operation.Env, j *jobload.Job, o Options) (_ *cutover.Report, err error) {
+	op := env.Begin("")
+	defer op.End(&err)
+	spec, err := jobload.OpenJob(ctx, op, j)
 	if err != nil {
 		return nil, err
 	}
 	return cutOver(ctx, op, spec, o)
 }
 
-// Cutover is [Client.Cutover] for the job of a run, such as a follower.
-func (r *Run) Cutover(ctx context.Context, o CutoverOptions) (_ *Cutover, err error) {
-	op := r.handle.Begin()
-	defer end(op, &err)
+// OfRun is [OfJob] for the job of a run, such as a follower.
+func OfRun(ctx context.Context, r *runhandle.Run, o Options) (_ *cutover.Report, err error) {
+	op := r.Begin()
+	defer op.End(&err)
 	var spec *job.Spec
-	err = op.WithRoot(ctx, r.handle.At, func(root checkpoint.Root) (err error) {
+	err = op.WithRoot(ctx, r.At, func(root checkpoint.Root) (err error) {
 		spec, err = op.SpecOfRun(ctx, root.Run(r.ID))
 		return err
 	})
@@ -84,7 +80,7 @@ func (r *Run) Cutover(ctx context.Context, o CutoverOptions) (_ *Cutover, err er
 	return cutOver(ctx, op, spec, o)
 }
 
-func cutOver(ctx context.Context, op *operation.Op, spec *job.Spec, o CutoverOptions) (*Cutover, error) {
+func cutOver(ctx context.Context, op *operation.Op, spec *job.Spec, o Options) (*cutover.Report, error) {
 	if o.ProofAge < 0 || o.Idle < 0 {
 		return nil, apierror.Usage("cut over job "+spec.Name, "", "the age of a proof and the idle time must not be negative")
 	}
@@ -97,7 +93,7 @@ func cutOver(ctx context.Context, op *operation.Op, spec *job.Spec, o CutoverOpt
 	options.Differing = func(ctx context.Context, open *job.Spec, tables []job.Table) ([]string, error) {
 		return diff.DifferingTables(ctx, op, open, tables)
 	}
-	options.Sync = func(ctx context.Context, spec *job.Spec) (*Result, error) { return syncOnce(ctx, op, spec, o.Wait) }
+	options.Sync = func(ctx context.Context, spec *job.Spec) (*job.Result, error) { return syncOnce(ctx, op, spec, o.Wait) }
 	old, next, hasTwo := strings.Cut(o.AppAccount, "=")
 	if hasTwo && (old == "" || next == "") {
 		return nil, apierror.Usage("--app-account", "write NAME or OLD=NEW", "a name is empty")
@@ -107,7 +103,7 @@ func cutOver(ctx context.Context, op *operation.Op, spec *job.Spec, o CutoverOpt
 		options.ProofAge = 0
 	}
 	if o.Reverse != nil {
-		reverse, err := jobload.OpenJob(ctx, op, o.Reverse.internal())
+		reverse, err := jobload.OpenJob(ctx, op, o.Reverse)
 		if err != nil {
 			return nil, err
 		}
@@ -122,13 +118,13 @@ func cutOver(ctx context.Context, op *operation.Op, spec *job.Spec, o CutoverOpt
 }
 
 // syncOnce runs a job with its secrets in clear in this process.
-func syncOnce(ctx context.Context, op *operation.Op, open *job.Spec, wait func(context.Context, *Run) (*Result, error)) (*Result, error) {
+func syncOnce(ctx context.Context, op *operation.Op, open *job.Spec, wait func(context.Context, *runhandle.Run) (*job.Result, error)) (*job.Result, error) {
 	run, err := start.Once(ctx, op, open)
 	if err != nil {
 		return nil, err
 	}
 	if wait != nil {
-		return wait(ctx, publicRun(run))
+		return wait(ctx, run)
 	}
 	return run.Wait(ctx, runhandle.WaitOptions{KillOnCancel: true})
 }

@@ -1,8 +1,9 @@
-package client_test
+package draft_test
 
 import (
 	"encoding/xml"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -13,7 +14,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/apierror"
+	"github.com/weft-hadoop/weft/client/internal/copyjob"
+	"github.com/weft-hadoop/weft/client/internal/draft"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
+	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -22,18 +27,23 @@ const draftSite = `{"connections": {"shop": {"url": "mysql://etl@db1/shop", "pas
 	"dwh": {"url": "postgresql://etl@dwh/reports", "password": "${env:DWH}"}, "ods": {"url": "hive://ods"},
 	"search": {"url": "elasticsearch://es:9200"}, "partner": {"url": "sftp://etl@files/out", "password": "${env:PARTNER}"}, "lake": {"url": "hdfs://ns1/data"}}}`
 
-func draftClient(t *testing.T) *client.Client {
+func draftEnv(t *testing.T) *operation.Env {
 	t.Helper()
-	c, err := offline(t, draftSite)
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "weft-site.json"), []byte(draftSite), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c, err := operation.New(operation.Options{
+		Environ: []string{"HOME=" + dir, "WEFT_CONF_DIR=" + dir, "USER=me", "WEFT_SOURCE_PASSWORD=a", "WEFT_TARGET_PASSWORD=b"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return c
 }
 
-func openDraft(t *testing.T, c *client.Client, text string) (*client.Draft, *client.JobText) {
+func openDraft(t *testing.T, c *operation.Env, text string) (*draft.Draft, *jobtext.Text) {
 	t.Helper()
-	d, shown, err := c.OpenDraft("a.json", []byte(text))
+	d, shown, err := draft.Open(c, "a.json", []byte(text))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +55,7 @@ func withReader(parameter string) string {
 }
 
 func TestDraftHidesSecretsAndRestoresThem(t *testing.T) {
-	c := draftClient(t)
+	c := draftEnv(t)
 	for _, text := range []string{
 		withReader(`"password": "HUSH \"HUSH\u0041"`),
 		withReader(`"password": "${pw:-HUSH}", 'pwd': HUSH`),
@@ -62,7 +72,7 @@ func TestDraftHidesSecretsAndRestoresThem(t *testing.T) {
 		`{"job": {"password": "HUSH`,
 	} {
 		d, shown := openDraft(t, c, text)
-		visible := shown.String() + said(&client.Error{Diagnostics: d.Findings("a.json", shown)})
+		visible := shown.String() + said(&apierror.Error{Diagnostics: d.Findings("a.json", shown)})
 		if strings.Contains(visible, "HUSH") || strings.Contains(visible, "4711") {
 			t.Errorf("%s\nis shown as\n%s", text, visible)
 		}
@@ -78,7 +88,7 @@ func TestDraftHidesSecretsAndRestoresThem(t *testing.T) {
 }
 
 func TestDraftKeepsSecretsFromOtherPlaces(t *testing.T) {
-	c := draftClient(t)
+	c := draftEnv(t)
 	const login = `"url": "jdbc:mysql://db1/shop", "table": "t", "password": `
 	for _, test := range []struct{ parameter, old, changed, want string }{
 		{login + `"HUSH"`, `"t"`, `"u"`, ""},
@@ -107,9 +117,9 @@ func TestDraftKeepsSecretsFromOtherPlaces(t *testing.T) {
 }
 
 func TestDraftHasTheRulesOfACopy(t *testing.T) {
-	c := draftClient(t)
+	c := draftEnv(t)
 	for _, target := range []string{"dwh", "dwh/sales/", "ods", "search", "partner", "lake", "sqlite:/data/a.db", "/data/out"} {
-		d, text := c.NewDraft()
+		d, text := draft.New(c)
 		if err := errors.Join(d.SetLocation(text, "writer", target, ""), d.SetLocation(text, "reader", "dwh/sales/", "")); err != nil {
 			t.Fatal(target, err)
 		}
@@ -118,12 +128,12 @@ func TestDraftHasTheRulesOfACopy(t *testing.T) {
 			t.Errorf("%s has the mode %q of %v", target, first, modes)
 		}
 		for _, mode := range append(modes, plugins.LoadEmpty) {
-			built, err := c.BuildCopy(t.Context(), client.CopyOptions{Source: "dwh/sales/", Target: target, Mode: mode})
+			built, err := copyjob.Build(t.Context(), c, copyjob.Options{Source: "dwh/sales/", Target: target, Mode: mode})
 			if err := errors.Join(err, d.SetMode(text, mode)); err != nil {
 				t.Fatal(target, mode, said(err))
 			}
-			job := client.JobPath{"job"}
-			if diff := cmp.Diff(client.NewJobText(string(built.Text)).Get(job).Value(), text.Get(job).Value()); diff != "" {
+			job := jobtext.Path{"job"}
+			if diff := cmp.Diff(jobtext.New(string(built.Text)).Get(job).Value(), text.Get(job).Value()); diff != "" {
 				t.Errorf("%s, %s: %s", target, mode, diff)
 			}
 			if _, got := d.Modes(text); got != mode {
@@ -148,8 +158,8 @@ func TestSaveKeepsTheFileAndRefusesOthers(t *testing.T) {
 			t.Fatalf("%s has %q: %v, %v", name, got, info, err)
 		}
 	}
-	d, text := openDraft(t, draftClient(t), original)
-	if err := errors.Join(text.Set(client.JobPath{"b"}, 2), text.Set(client.JobPath{"a"}, 3), d.Save(folder, "a.json", text)); err != nil {
+	d, text := openDraft(t, draftEnv(t), original)
+	if err := errors.Join(text.Set(jobtext.Path{"b"}, 2), text.Set(jobtext.Path{"a"}, 3), d.Save(folder, "a.json", text)); err != nil {
 		t.Fatal(err)
 	}
 	saved := "\ufeff{\r\n\"password\": \"HUSH\",\n\"a\": 3,\r\n\"b\": 2\r\n}"
@@ -177,7 +187,7 @@ func TestSaveKeepsTheFileAndRefusesOthers(t *testing.T) {
 
 func TestCommandsQuoteNamesAndValues(t *testing.T) {
 	const path, value = "/jobs/it's a <job>.json", `a' "b" $(c) \ <&> 墨 {{ x }} ${y}`
-	d, text := openDraft(t, draftClient(t), withReader(`"where": "${w}", "password": "${login}"`))
+	d, text := openDraft(t, draftEnv(t), withReader(`"where": "${w}", "password": "${login}"`))
 	d.SetParam("w", value)
 	d.SetParam("login", "HUSH")
 	commands := d.Commands(path, text)
@@ -199,4 +209,17 @@ func TestCommandsQuoteNamesAndValues(t *testing.T) {
 	if want := `job_params={"w": "a' \"b\" $(c) \\ <&> 墨 {{ '{{' }} x }} ${y}", "login": "..."}`; !strings.Contains(commands.Airflow, want) {
 		t.Error(commands.Airflow)
 	}
+}
+
+// said returns all texts of an error.
+func said(err error) string {
+	e, ok := errors.AsType[*apierror.Error](err)
+	if !ok {
+		return fmt.Sprint(err)
+	}
+	text := e.Message + " " + e.Hint
+	for _, d := range e.Diagnostics {
+		text += " " + d.Text + " " + d.Source
+	}
+	return text
 }

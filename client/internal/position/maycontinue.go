@@ -1,4 +1,4 @@
-package client
+package position
 
 import (
 	"path/filepath"
@@ -9,12 +9,12 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
-// MayContinue reports whether the job reads the source of a position, with its condition, into its target. It compares only
-// the settings, and no servers. PositionOf gives the certain answer.
-func (s *JobSummary) MayContinue(p Position) bool {
-	return s.streams != nil && slices.ContainsFunc(*s.streams, func(own jobload.Stream) bool {
+// MayContinue reports whether a job reads the source of a position, with its condition, into its target. It compares only
+// the settings, and no servers. Of gives the certain answer.
+func MayContinue(s *jobload.Summary, p Position) bool {
+	return slices.ContainsFunc(s.Streams, func(own jobload.Stream) bool {
 		isRule := own.Source == ""
-		if isRule != (p.Table != "") || !isRule && p.Source != "" && p.Source != own.Source { // earlier releases stored no source
+		if isRule != (p.Table != "") || !isRule && p.Source != "" && p.Source != own.Source { // the source of a position may be unknown
 			return false
 		}
 		if own.Name != p.Position && job.WithoutDates(own.Condition) != job.WithoutDates(p.Condition) {

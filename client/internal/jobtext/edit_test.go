@@ -1,4 +1,4 @@
-package client_test
+package jobtext_test
 
 import (
 	"fmt"
@@ -10,20 +10,20 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/jobtext"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 )
 
 func TestEditsFollowTheLayout(t *testing.T) {
-	set := func(value any, path ...any) func(*client.JobText) error {
-		return func(t *client.JobText) error { return t.Set(path, value) }
+	set := func(value any, path ...any) func(*jobtext.Text) error {
+		return func(t *jobtext.Text) error { return t.Set(path, value) }
 	}
-	remove := func(path ...any) func(*client.JobText) error {
-		return func(t *client.JobText) error { return t.Remove(path) }
+	remove := func(path ...any) func(*jobtext.Text) error {
+		return func(t *jobtext.Text) error { return t.Remove(path) }
 	}
 	for _, c := range []struct {
 		text string
-		edit func(*client.JobText) error
+		edit func(*jobtext.Text) error
 		want string
 	}{
 		{"{\r\n\t\"a\": ${n:-${m}} // one\r\n}", set("<x>", "b", "c"), "{\r\n\t\"a\": ${n:-${m}}, // one\r\n\t\"b\": {\"c\": \"<x>\"}\r\n}"},
@@ -33,16 +33,16 @@ func TestEditsFollowTheLayout(t *testing.T) {
 		{`{"a": 1, "b": 2}`, remove("a"), `{"b": 2}`},
 		{`{"a": 1, "b": 2}`, remove("b"), `{"a": 1}`},
 		{"{\n  \"a\": 1, // one\n  \"b\": 2\n}", remove("b"), "{\n  \"a\": 1 // one\n}"},
-		{"{\"a\": [\n  // all\n  2\n]}", func(t *client.JobText) error { return t.Insert(client.JobPath{"a"}, 0, 1) }, "{\"a\": [\n  1,\n  // all\n  2\n]}"},
+		{"{\"a\": [\n  // all\n  2\n]}", func(t *jobtext.Text) error { return t.Insert(jobtext.Path{"a"}, 0, 1) }, "{\"a\": [\n  1,\n  // all\n  2\n]}"},
 	} {
-		text := client.NewJobText(c.text)
+		text := jobtext.New(c.text)
 		if err := c.edit(text); err != nil || text.String() != c.want {
 			t.Errorf("%q became %q (%v), want %q", c.text, text, err, c.want)
 		}
 	}
-	for text, edit := range map[string]func(*client.JobText) error{`{"a": 1`: set(2, "a"), `{"a": 1, "a": 2}`: remove("a"), `{"a": 1}`: set(2, "a", "b"),
-		`{"a": []}`: set(2, "a", 1), `{"a": 2}`: set(client.JobRaw("[1"), "a"), `{"a": 3}`: set(client.JobRaw(`1, "b": 2`), "a")} {
-		if got := client.NewJobText(text); edit(got) == nil || got.String() != text {
+	for text, edit := range map[string]func(*jobtext.Text) error{`{"a": 1`: set(2, "a"), `{"a": 1, "a": 2}`: remove("a"), `{"a": 1}`: set(2, "a", "b"),
+		`{"a": []}`: set(2, "a", 1), `{"a": 2}`: set(jobtext.Raw("[1"), "a"), `{"a": 3}`: set(jobtext.Raw(`1, "b": 2`), "a")} {
+		if got := jobtext.New(text); edit(got) == nil || got.String() != text {
 			t.Errorf("%s was changed to %s", text, got)
 		}
 	}
@@ -85,12 +85,12 @@ func (r *randomText) value(depth int) string {
 }
 
 // edit changes a container of the text, and the same one of a plain model. It returns the model, and the text that it drops.
-func (r *randomText) edit(text *client.JobText, path client.JobPath, model any) (_ any, dropped string, err error) {
+func (r *randomText) edit(text *jobtext.Text, path jobtext.Path, model any) (_ any, dropped string, err error) {
 	n := text.Get(path)
 	object, isObject := model.(map[string]any)
 	list, _ := model.([]any)
 	long := r.numbered(strings.Repeat("x", 80) + "N")
-	var value, plain any = client.JobObject{"a", []string{long}}, map[string]any{"a": []any{long}}
+	var value, plain any = jobtext.Pairs{"a", []string{long}}, map[string]any{"a": []any{long}}
 	if r.IntN(2) == 0 {
 		value, plain = long[75:], long[75:]
 	}
@@ -135,7 +135,7 @@ func TestRandomEditsKeepTheRest(t *testing.T) {
 	kept := regexp.MustCompile(`c\d+;|\$\{v\d+(:-\$\{w\})?\}( \\u00e9)?`)
 	for seed := range uint64(300) {
 		r := &randomText{Rand: rand.New(rand.NewPCG(seed, 1))}
-		text := client.NewJobText("\ufeff" + r.value(0) + "\r\n")
+		text := jobtext.New("\ufeff" + r.value(0) + "\r\n")
 		model := text.Get(nil).Value()
 		for range 12 {
 			before := text.String()

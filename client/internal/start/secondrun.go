@@ -1,4 +1,4 @@
-package client
+package start
 
 import (
 	"context"
@@ -6,31 +6,34 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/client/internal/operation"
-	"github.com/weft-hadoop/weft/client/internal/start"
+	"github.com/weft-hadoop/weft/client/internal/route"
+	"github.com/weft-hadoop/weft/client/internal/runhandle"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // RunThatMayBeDoubled returns the id of the newest run whose rows a new run of a job could add again. It is empty if
 // the job keeps each row once, or if no run is known to have written any. That may be the run of a job with another name.
-func (c *Client) RunThatMayBeDoubled(ctx context.Context, j *Job) (string, error) {
-	if !jobload.MayAppend(c.env, j.internal().Spec) {
+func RunThatMayBeDoubled(ctx context.Context, env *operation.Env, j *jobload.Job) (string, error) {
+	if !jobload.MayAppend(env, j.Spec) {
 		return "", nil
 	}
-	runs, err := c.List(ctx, ListOptions{States: []State{Accepted, Running, Succeeded, Failed, Killed}})
+	runs, err := runhandle.List(ctx, env, runhandle.ListOptions{States: runhandle.AllStates()})
 	if err != nil {
 		return "", err
 	}
-	others := map[Backend][]Summary{}
+	others := map[operation.Backend][]backend.Summary{}
 	for _, r := range runs {
 		if r.Job != j.Name {
-			others[Backend(r.Backend)] = append(others[Backend(r.Backend)], r)
-		} else if c.mayHaveRowsOf(ctx, r, j.Spec()) {
+			others[operation.Backend(r.Backend)] = append(others[operation.Backend(r.Backend)], r)
+		} else if mayHaveRowsOf(ctx, env, r, j.Spec.Masked()) {
 			return r.RunID, nil
 		}
 	}
 	for _, on := range slices.Sorted(maps.Keys(others)) {
-		if id, err := c.runWithSameRows(ctx, j, on, others[on]); id != "" || err != nil {
+		if id, err := runWithSameRows(ctx, env, j, on, others[on]); id != "" || err != nil {
 			return id, err
 		}
 	}
@@ -38,17 +41,17 @@ func (c *Client) RunThatMayBeDoubled(ctx context.Context, j *Job) (string, error
 }
 
 // runWithSameRows returns the first of some runs that has written rows of the job's source to its target.
-func (c *Client) runWithSameRows(ctx context.Context, j *Job, on Backend, runs []Summary) (string, error) {
+func runWithSameRows(ctx context.Context, env *operation.Env, j *jobload.Job, on operation.Backend, runs []backend.Summary) (string, error) {
 	ids := make([]string, len(runs))
 	for i, r := range runs {
 		ids[i] = r.RunID
 	}
-	hasSameRows, err := start.RunsWithSameRows(ctx, c.env, j.internal(), operation.Backend(on), ids)
+	hasSameRows, err := RunsWithSameRows(ctx, env, j, on, ids)
 	if err != nil {
 		return "", err
 	}
 	for i, r := range runs {
-		if hasSameRows[i] && c.mayHaveRowsOf(ctx, r, nil) {
+		if hasSameRows[i] && mayHaveRowsOf(ctx, env, r, nil) {
 			return r.RunID, nil
 		}
 	}
@@ -57,8 +60,8 @@ func (c *Client) runWithSameRows(ctx context.Context, j *Job, on Backend, runs [
 
 // mayHaveRowsOf reports whether a listed run may have written rows that next would load again. It is true if the folder of
 // the run cannot be read, as when another user owns it. next is nil if the load is the same.
-func (c *Client) mayHaveRowsOf(ctx context.Context, listed Summary, next *Spec) bool {
-	run, err := c.Find(ctx, listed.RunID, FindOptions{Backend: Backend(listed.Backend)})
+func mayHaveRowsOf(ctx context.Context, env *operation.Env, listed backend.Summary, next *job.Spec) bool {
+	run, err := runhandle.Find(ctx, env, listed.RunID, runhandle.FindOptions{Backend: operation.Backend(listed.Backend)})
 	if err != nil {
 		return true
 	}
@@ -71,9 +74,9 @@ func (c *Client) mayHaveRowsOf(ctx context.Context, listed Summary, next *Spec) 
 
 // isOtherLoad reports whether two runs have other targets, or other values for a variable of the reader or the writer.
 // ${now} proves nothing, because it differs for each run.
-func isOtherLoad(a, b *Spec) bool {
-	_, earlier := a.Endpoints()
-	if _, next := b.Endpoints(); next != earlier {
+func isOtherLoad(a, b *job.Spec) bool {
+	_, earlier := route.Endpoints(a)
+	if _, next := route.Endpoints(b); next != earlier {
 		return true
 	}
 	for name, value := range a.Variables {

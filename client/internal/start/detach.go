@@ -1,4 +1,4 @@
-package client
+package start
 
 import (
 	"bytes"
@@ -15,10 +15,12 @@ import (
 
 	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/backend/local"
+	"github.com/weft-hadoop/weft/client/internal/connect"
 	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/container"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -35,13 +37,13 @@ type detachedRequest struct {
 	StateDir, Program            string
 	Principal, Keytab, ProxyUser string
 	Secrets                      map[string]string
-	HasClientTLS                 bool // see Client.WithClientTLS
+	HasClientTLS                 bool // see connect.WithClientTLS
 
 	// Spec is the job as it was loaded, so a later change of its file has no effect. It is nil for a resume.
 	Spec        *job.Spec
 	Diagnostics []wholeDiagnostic
 	ClockDates  []string
-	Start       StartOptions
+	Start       Options
 
 	Run, Table string
 	Find       runhandle.FindOptions
@@ -53,14 +55,14 @@ type detachedAnswer struct {
 	Run   string
 	Ended bool
 	// Error has its Diagnostics beside it.
-	Error       *Error
+	Error       *apierror.Error
 	Diagnostics []wholeDiagnostic
 }
 
 // wholeDiagnostic lacks the JSON form of a Diagnostic, which cannot be read back.
-type wholeDiagnostic Diagnostic
+type wholeDiagnostic diag.Diagnostic
 
-func convertDiagnostics[To, From Diagnostic | wholeDiagnostic](list []From) (converted []To) {
+func convertDiagnostics[To, From diag.Diagnostic | wholeDiagnostic](list []From) (converted []To) {
 	for _, d := range list {
 		converted = append(converted, To(d))
 	}
@@ -73,14 +75,14 @@ const answerDescriptor = 3
 var runtimeVariables = []string{"GOCOVERDIR", "GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT", "GOTRACEBACK", "TZ"}
 
 // detach lets a process of its own start or resume a run, and returns that run. The end of ctx ends only the wait.
-func detach(ctx context.Context, env *operation.Env, r detachedRequest) (*Run, error) {
+func detach(ctx context.Context, env *operation.Env, r detachedRequest) (*runhandle.Run, error) {
 	who := env.Config.Credentials
 	r.Process, r.Environ, r.Defines, r.StateDir, r.Program = os.Environ(), env.Config.Environ, env.Defines, env.StateDir, env.Config.Program
 	r.Principal, r.Keytab, r.ProxyUser = who.Principal, who.Keytab, who.ProxyUser
 	r.Start.Detach, r.Resume.Detach, r.HasClientTLS = false, false, env.Config.Protect != nil
 	answer, err := r.send(ctx)
 	if err != nil {
-		return nil, exported(err)
+		return nil, apierror.From(err, nil)
 	}
 	if e := answer.Error; e != nil {
 		for i, check := range e.Checks { // JSON has only the grade
@@ -90,15 +92,15 @@ func detach(ctx context.Context, env *operation.Env, r detachedRequest) (*Run, e
 				}
 			}
 		}
-		e.Diagnostics = convertDiagnostics[Diagnostic](answer.Diagnostics)
-		e.cause = &errcode.Error{Code: e.Code, Err: errors.New(e.Message), Hint: e.Hint, Advice: e.Advice}
+		e.Diagnostics = convertDiagnostics[diag.Diagnostic](answer.Diagnostics)
+		e.Cause = &errcode.Error{Code: e.Code, Err: errors.New(e.Message), Hint: e.Hint, Advice: e.Advice}
 		return nil, e
 	}
 	run, err := runhandle.Find(ctx, env, answer.Run, r.Find)
 	if err == nil {
 		run.Ended, run.GivenUp = answer.Ended, r.Start.GiveUp
 	}
-	return publicRun(run), exported(err)
+	return run, err
 }
 
 // send starts the process in a session of its own, where no signal of this terminal reaches it.
@@ -147,12 +149,11 @@ func (r *detachedRequest) send(ctx context.Context) (answer detachedAnswer, err 
 	}
 }
 
-// RunDetached is the whole work of a process that the option Detach has started. cli.Main calls it. A program
-// without cli.Main can be its own [Options.Program] for local runs: it calls RunDetached first, if its only argument
-// is [DetachedCommand], and then exits. input is its standard input, and more are the plugins of its Options.
+// RunDetached is the whole work of a process that the option Detach has started. input is its standard input, and more
+// are the plugins that the client has added.
 // RunDetached sets the environment of the process to that of the client. The end of ctx kills a local run.
 func RunDetached(ctx context.Context, input io.Reader, more []plugins.Plugin) (err error) {
-	defer func() { err = exported(apierror.From(err, nil)) }()
+	defer func() { err = apierror.From(err, nil) }()
 	var r detachedRequest
 	if err := json.NewDecoder(input).Decode(&r); err != nil {
 		return errcode.New(errcode.Usage, "read the request of the client", err)
@@ -165,44 +166,45 @@ func RunDetached(ctx context.Context, input io.Reader, more []plugins.Plugin) (e
 	}
 	run, err := r.begin(ctx, more)
 	var answer detachedAnswer
-	if errors.As(err, &answer.Error) {
+	if err != nil {
+		answer.Error = apierror.Of(err)
 		answer.Diagnostics, answer.Error.Diagnostics = convertDiagnostics[wholeDiagnostic](answer.Error.Diagnostics), nil
 	} else {
 		answer.Run, answer.Ended = run.ID, run.Ended
 	}
 	_ = json.NewEncoder(answers).Encode(answer) // the run continues if the client has gone
 	_ = answers.Close()
-	if err != nil || run.Backend != Local || run.Ended {
+	if err != nil || run.Backend != operation.Local || run.Ended {
 		return err
 	}
 	container.CollectLessOften() // the process is this run's alone
-	local.New(run.handle.Session, r.StateDir).LogCrash(run.ID)
-	_, err = run.Wait(ctx, WaitOptions{KillOnCancel: true})
+	local.New(run.Session, r.StateDir).LogCrash(run.ID)
+	_, err = run.Wait(ctx, runhandle.WaitOptions{KillOnCancel: true})
 	return err
 }
 
 // begin starts or resumes the run in this process.
-func (r *detachedRequest) begin(ctx context.Context, more []plugins.Plugin) (*Run, error) {
-	c, err := New(Options{Environ: r.Environ, Defines: r.Defines, StateDir: r.StateDir, Program: r.Program,
+func (r *detachedRequest) begin(ctx context.Context, more []plugins.Plugin) (*runhandle.Run, error) {
+	env, err := operation.New(operation.Options{Environ: r.Environ, Defines: r.Defines, StateDir: r.StateDir, Program: r.Program,
 		Principal: r.Principal, Keytab: r.Keytab, ProxyUser: r.ProxyUser, Plugins: more})
 	if err != nil {
 		return nil, err
 	}
 	if r.HasClientTLS {
-		c = c.WithClientTLS()
+		env = connect.WithClientTLS(env)
 	}
 	if r.Spec != nil {
-		j := publicJob(&jobload.Job{Name: r.Spec.Name, Diagnostics: convertDiagnostics[Diagnostic](r.Diagnostics), Spec: r.Spec,
-			Secrets: r.Secrets, Table: r.Table, ClockDates: r.ClockDates})
-		run, err := c.Start(ctx, j, r.Start)
+		j := &jobload.Job{Name: r.Spec.Name, Diagnostics: convertDiagnostics[diag.Diagnostic](r.Diagnostics), Spec: r.Spec,
+			Secrets: r.Secrets, Table: r.Table, ClockDates: r.ClockDates}
+		run, err := Job(ctx, env, j, r.Start)
 		if o := r.Start; errors.Is(err, local.ErrActive) && !o.NoAttach && !o.AcceptChanged && o.Again == "" { // so the job is the same
-			return &Run{ID: job.ID(o.RunID)}, nil // without a Backend, nobody waits for it here
+			return &runhandle.Run{ID: job.ID(o.RunID)}, nil // without a Backend, nobody waits for it here
 		}
 		return run, err
 	}
-	run, err := runhandle.Find(ctx, c.env, r.Run, r.Find)
+	run, err := runhandle.Find(ctx, env, r.Run, r.Find)
 	if err != nil {
-		return nil, exported(err)
+		return nil, err
 	}
-	return publicRun(run.WithTable(r.Table)).Resume(ctx, r.Resume)
+	return Resume(ctx, run.WithTable(r.Table), r.Resume)
 }

@@ -1,4 +1,4 @@
-package client
+package runhandle
 
 import (
 	"slices"
@@ -19,11 +19,6 @@ const (
 	StepAcceptDeleted NextStep = "accept-deleted"
 	StepFromScratch   NextStep = "from-scratch"
 )
-
-// NextSteps is NextStepsOf for the text of a hint.
-//
-// Deprecated: Call NextStepsOf with the Remedies of a Result or a TableResult.
-func NextSteps(hint string) (steps []NextStep) { return NextStepsOf(remedy.Of(hint, remedy.None)) }
 
 // NextStepsOf returns the steps that the hint of a run or a table suggests. Without a suggestion it returns StepResume,
 // which helps once the cause is removed. It returns no step if the job or its password has to change.
