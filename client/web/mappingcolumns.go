@@ -194,11 +194,11 @@ func (m *mapping) editColumns(e *jobedit.RuleEditor, label string, columns *outl
 	if err := m.addMaskKey(e.Text, columns, value); err != nil {
 		return err
 	}
-	outline, err := m.load(e.Text)
+	loaded, err := m.load(e.Text)
 	if err != nil || columns.TransformError != nil {
 		return err
 	}
-	return outline.CheckTransforms(rule, columns.Source)
+	return loaded.CheckTransforms(rule, columns.Source)
 }
 
 func (m *mapping) editColumn(transform *jobedit.TransformEditor, columns *outline.ColumnMap, change mistake, value string) error {

@@ -157,6 +157,6 @@ func (c *call) startFile() error {
 	if len(params) == 0 && c.belongsToSchedule(file, j) {
 		return c.runLatest()
 	}
-	start := start.Options{Backend: operation.Backend(c.r.PostFormValue("backend")), RunID: c.r.PostFormValue("run")}
-	return c.startAndShow(file, j, start, len(params) > 0)
+	how := start.Options{Backend: operation.Backend(c.r.PostFormValue("backend")), RunID: c.r.PostFormValue("run")}
+	return c.startAndShow(file, j, how, len(params) > 0)
 }
