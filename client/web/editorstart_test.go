@@ -141,10 +141,10 @@ func TestTakeOverEndsWithItsTarget(t *testing.T) {
 func TestReviewListsAWarningOnceAndNamesControls(t *testing.T) {
 	u := newTestUI(t)
 	u.writeJob("a.csv", "id,day,zip\n1,03/04/2026,1\n")
-	u.writeJob("b.csv", "id,name\n1,caf\xe9\n")
+	u.writeJob("b.csv", "name,city\nAnn,Rome\n")
 	w := u.openWizard("").send("action", "path", "path", u.jobs.Name()+"/", "go", "target").send("action", "locate", "url", "sqlite:"+t.TempDir()+"/a.db")
 	review := w.postTo("/editor/check").want(200, "“Order in dates: Day first” in the step Tables", "“Type of day: string” in the step Columns")
-	if strings.Count(review.lacks("fieldTypes").Text, "UTF-8") != 1 {
+	if strings.Count(review.lacks("fieldTypes").Text, "is taken for the header") != 1 {
 		t.Errorf("want the warning once:\n%s", review.Text)
 	}
 }

@@ -89,8 +89,8 @@ type fileChoice struct {
 // fileChoiceOf returns nil for a table without such a setting.
 func (m *mapping) fileChoiceOf(t tables.Assigned, key outline.TableKey) *fileChoice {
 	choice := &fileChoice{Key: "sheet", Options: slices.Clone(key.Sheets)}
-	if slices.Contains([]string{".csv", ".tsv", ".txt"}, strings.ToLower(path.Ext(t.Data))) {
-		choice = &fileChoice{Key: "encoding", Options: []string{"UTF-8", "UTF-16", "GB18030", "Big5", "Shift_JIS", "Windows-1250", "Windows-1251", "Windows-1252"}}
+	if slices.Contains([]string{".csv", ".tsv", ".txt", ".gz", ".bz2", ".zst", ".zip"}, strings.ToLower(path.Ext(t.Data))) {
+		choice = &fileChoice{Key: "encoding", Options: []string{"UTF-8", "UTF-16", "GB18030", "Big5", "Shift_JIS", "EUC-KR", "Windows-1250", "Windows-1251", "Windows-1252"}}
 	}
 	if len(choice.Options) == 0 {
 		return nil

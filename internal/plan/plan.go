@@ -107,8 +107,6 @@ type Result struct {
 	Planned []inventory.Object
 	// IsSync says that the run makes its target equal to its source.
 	IsSync bool
-	// UsesChecksums says that the sync reads only the key ranges whose checksums differ.
-	UsesChecksums bool
 	// SnapshotHolder keeps the snapshot Plan.BlockSnapshot alive until the caller closes it. It is nil without Options.MayLoadAgain.
 	SnapshotHolder plugins.Reader
 	// Size is what the run asks of a cluster.
@@ -146,6 +144,9 @@ func describe(ctx context.Context, o Options, made *Result) (columns []plugins.C
 	defer job.Close("reader", reader, &err)
 	if transformed, ok := reader.(*transform.Reader); ok {
 		reader = transformed.Unwrap()
+	}
+	if err := checkReaderContract(reader); err != nil {
+		return nil, err
 	}
 	can := abilities.OfReader(reader)
 	d := can.Describer

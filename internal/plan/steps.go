@@ -379,8 +379,7 @@ func reviseSplits(ctx context.Context, o Options, c checked) (_ *Result, err err
 	if err := planConverted(ctx, o, c.Plan); err != nil {
 		return nil, err
 	}
-	c.UsesChecksums, err = c.sync.PlanChecksums(ctx, newWriter)
-	if err != nil {
+	if err := c.sync.PlanChecksums(ctx, newWriter); err != nil {
 		return nil, err
 	}
 	if err := planInitialLoad(ctx, o, c.Result, c.laterKey); err != nil {

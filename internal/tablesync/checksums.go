@@ -53,36 +53,36 @@ func (r *Run) EqualRows() int64 {
 }
 
 // PlanChecksums follows Complete. If checksums are worth it, it replaces the splits with the key ranges that differ.
-func (p *Planner) PlanChecksums(ctx context.Context, newWriter func() (plugins.Writer, error)) (areUsed bool, err error) {
+func (p *Planner) PlanChecksums(ctx context.Context, newWriter func() (plugins.Writer, error)) (err error) {
 	if p == nil || !p.mayUseChecksums() {
-		return false, nil
+		return nil
 	}
 	reader, err := p.o.NewReader()
 	if err != nil {
-		return false, err
+		return err
 	}
 	defer job.Close("reader", reader, &err)
 	source := abilities.OfReader(reader).SQL
 	if source == nil || !sqlsum.MayOpen(source.Shared(), estimatedRows(p.o.Plan.Splits)) {
-		return false, nil
+		return nil
 	}
 	writer, err := newWriter()
 	if err != nil {
-		return false, err
+		return err
 	}
 	defer job.Close("writer", writer, &err)
 	target := abilities.OfWriter(writer).ChecksumTarget
 	if target == nil {
-		return false, nil
+		return nil
 	}
 	err = p.compareChecksums(ctx, reader, source.Shared(), target)
 	if errors.Is(err, sqlsum.ErrReadRows) {
 		if source := source.Shared(); sqlsum.MayOpen(source, 0) { // the job has asked for checksums
 			weaker.ReportSlower(source.Setup.Log, "the sync reads all rows, and compares no checksums: "+err.Error())
 		}
-		return false, nil
+		return nil
 	}
-	return err == nil, err
+	return err
 }
 
 // mayUseChecksums reports whether the run only compares an existing table, and needs no row for another purpose. A

@@ -24,7 +24,7 @@ type Preview struct {
 	Rows    []plan.Row `json:"rows"`
 	// HasTarget says that the values were also held against the types of the target. Its constraints never are.
 	HasTarget bool `json:"has_target"`
-	// Encoding is the character set of a text file, as the job names it or as weft has guessed it.
+	// Encoding is the character set of a text file, as the job names it or as the plan has it.
 	Encoding string `json:"encoding,omitempty"`
 	// Remarks are those of the reader, the transforms and the writer.
 	Remarks []operation.Remark `json:"remarks,omitempty"`

@@ -41,7 +41,7 @@ type inferred struct {
 	// Doubts are the columns whose values have two meanings.
 	Doubts []infer.Note `json:"doubts,omitempty"`
 	// AmbiguousMarks has the point, the comma or both for the columns in which nothing says what 1.200 or 1,200 means.
-	// A plan of weft 0.5.0 lacks it, and reads such a text as that release did.
+	// A plan that lacks it takes no column for ambiguous.
 	AmbiguousMarks map[int]string `json:"ambiguousMarks,omitempty"`
 	// Base64 are the columns of text whose values have two meanings for a binary column.
 	Base64 []int `json:"base64,omitempty"`

@@ -72,7 +72,7 @@ func (r *Reader) NewDecoder(context.Context) (fileformat.Decoder, error) {
 		return nil, filesource.Fatal(plugins.ReasonConfig, "open source", "", err)
 	}
 	for i := range min(len(fields), len(r.setup.Columns)) {
-		planned := r.setup.Columns[i] // plugins.FitSource or an older weft may have chosen another kind
+		planned := r.setup.Columns[i] // the plan may have another kind, as after plugins.FitSource
 		if fields[i].Rules = planned.Rules; fields[i].Kind != planned.Kind {
 			fields[i].Column = planned
 		}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/client/internal/draft"
 	"github.com/weft-hadoop/weft/client/internal/identity"
 	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
@@ -175,7 +176,7 @@ func (d *Dispatcher) renameParentIn(root *os.Root, file string, r renaming) erro
 	if err != nil {
 		return err
 	}
-	draft, shown, err := d.o.Client.OpenDraft(file, old)
+	edited, shown, err := draft.Open(d.o.Client, file, old)
 	if err != nil {
 		return err
 	}
@@ -184,8 +185,8 @@ func (d *Dispatcher) renameParentIn(root *os.Root, file string, r renaming) erro
 		return nil
 	}
 	return d.o.Versions.Replace(file, old, r.By, func() ([]byte, error) {
-		err := draft.Save(root, file, draft.Read(text))
-		return draft.Stored(), err
+		err := edited.Save(root, file, edited.Read(text))
+		return edited.Stored(), err
 	})
 }
 
