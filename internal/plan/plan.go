@@ -145,7 +145,7 @@ func describe(ctx context.Context, o Options, made *Result) (columns []plugins.C
 	if transformed, ok := reader.(*transform.Reader); ok {
 		reader = transformed.Unwrap()
 	}
-	if err := checkReaderContract(reader); err != nil {
+	if err := abilities.CheckReader(reader); err != nil {
 		return nil, err
 	}
 	can := abilities.OfReader(reader)

@@ -183,7 +183,7 @@ func planWriting(ctx context.Context, o Options, source withSource) (_ withMetho
 	if o.Spec.TakesAnswers(o.Registry) { // no setting replaces the answer to a writer
 		o.letAsk(writer.Asker)
 	}
-	if err := checkWriterContract(plugin); err != nil {
+	if err := abilities.CheckWriter(plugin); err != nil {
 		return withMethod{}, err
 	}
 	target, err := planTarget(ctx, o, source, writer)

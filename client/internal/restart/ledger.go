@@ -121,7 +121,7 @@ func (c retryCheck) decide(ctx context.Context, t *openrun.Run, target *jobledge
 		return r, v, err
 	}
 	r.AllowsOlder = r.AllowsOlder || c.allowsOlder
-	if target.Released, err = unrecordedLoads(ctx, c.unrecordedRuns, t, r); err != nil {
+	if target.Unrecorded, err = unrecordedLoads(ctx, c.unrecordedRuns, t, r); err != nil {
 		return r, v, err
 	}
 	v, err = target.DecideNow(ctx, r)

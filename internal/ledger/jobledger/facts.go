@@ -31,7 +31,7 @@ func (t *Target) Decide(ctx context.Context, h *ledger.Head, r ledger.Request) (
 	}
 	// The rules see the ledger as a restore would have left it.
 	loads = slices.DeleteFunc(slices.Clone(loads), func(l ledger.Load) bool { return lost.Has(l.Run, l.Planned) })
-	facts.Loads = slices.Concat(t.Released, loads, t.labelledLoad(ctx, h, loads, r.ID))
+	facts.Loads = slices.Concat(t.Unrecorded, loads, t.labelledLoad(ctx, h, loads, r.ID))
 	return t.decideByVersions(ctx, h, r, facts)
 }
 

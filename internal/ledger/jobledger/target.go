@@ -37,8 +37,8 @@ type Target struct {
 	IsInTarget bool
 	// Holder is the master that uses this value; nil in a client.
 	Holder *ledger.Holder
-	// Released are loads that no ledger has, and that only their run folders know.
-	Released []ledger.Load
+	// Unrecorded are loads that no ledger has, and that only their run folders know.
+	Unrecorded []ledger.Load
 	// HasRunSucceeded and IsRunIncomplete answer the questions of these names. They are nil in a job with one table.
 	HasRunSucceeded, IsRunIncomplete func(context.Context, *ledger.Load) (bool, error)
 	// HasVersions asks the source table of an upsert whether it has several rows with one key. It is nil in a client.

@@ -176,7 +176,8 @@ func (s *suspects) blameLength(name string, length int) *sqlddl.Relaxation {
 // blameEnum concerns the empty text that MySQL stores in place of an invalid member.
 func (s *suspects) blameEnum(ctx context.Context, valueOf func(column string) ([]byte, bool)) (*sqlddl.Relaxation, error) {
 	for _, c := range s.Plan.Made.Design.Columns {
-		if value, isThere := valueOf(c.Name); !c.IsEnum() || !isThere || len(value) > 0 || !s.Plan.Design.IsDeclared {
+		if value, isThere := valueOf(c.Name); !c.IsEnum() || !isThere || len(value) > 0 || !s.Plan.Design.IsDeclared ||
+			s.Plan.Made.IsChosen(c.Name) {
 			continue
 		}
 		if err := s.load(ctx); err != nil {

@@ -1,2 +1,2 @@
-// Package numeric counts the digits of decimals, and reads plain numbers fast.
+// Package numeric counts the digits of decimals, tells whether a column has room for them, and reads plain numbers fast.
 package numeric

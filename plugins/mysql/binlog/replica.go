@@ -42,7 +42,7 @@ func (l *Log) logsReplicated() bool {
 }
 
 // unloggedPrefix and gtid_slave_pos end the name of a MariaDB without log_slave_updates, unless that position is empty.
-// The names of weft 0.8.0 lack them.
+// A stored name may lack them.
 const unloggedPrefix = "/unlogged="
 
 // unloggedMark names the last transactions that MariaDB has replicated without logging them; "" if there are none.

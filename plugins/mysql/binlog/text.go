@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"uuid"
 
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -92,7 +93,7 @@ func appendFixedBytes(dst, value []byte, c loggedColumn) []byte {
 }
 
 func appendUUID(dst, id []byte) []byte {
-	return fmt.Appendf(dst, "%x-%x-%x-%x-%x", id[:4], id[4:6], id[6:8], id[8:10], id[10:])
+	return append(dst, uuid.UUID(id).String()...)
 }
 
 // appendInet6 differs from RFC 5952 as MariaDB does: :: also stands for a single group, and before an address of IPv4.

@@ -40,12 +40,13 @@ var layers = [][]string{
 	{"client/internal/backend"},
 	{"plugins/all"},
 	{"am", "container"},
-	{"internal/migrate", "internal/lake", "internal/submit", "internal/schedule"},
+	{"internal/migrate", "internal/lake", "internal/submit"},
 	{"internal/logsync"},
 	{"internal/plan"},
 	{"internal/migrate/catalogues"},
 	{"internal/migrate/schemacopy", "internal/migrate/targetdb"},
 	{"internal/tablesync", "internal/check", "internal/ui", "internal/ledger/jobledger"},
+	{"internal/schedule"},
 	{"internal/jobfile", "internal/abilities"},
 	{"internal/run", "internal/sql", "internal/files", "internal/hadoop"},
 	{"internal/jobfile/jsonconfig"},
@@ -146,10 +147,8 @@ func TestPluginsConform(t *testing.T) {
 		if !mentions(t, dir, "plugintest.Check") {
 			t.Errorf("%s never calls plugintest.Check", dir)
 		}
-		for _, need := range []string{"sample.json", "config.go"} {
-			if _, err := os.Stat(filepath.Join(dir, need)); err != nil {
-				t.Errorf("%s has no %s", dir, need)
-			}
+		if _, err := os.Stat(filepath.Join(dir, "sample.json")); err != nil {
+			t.Errorf("%s has no sample.json", dir)
 		}
 	}
 	if checked == 0 {

@@ -1,11 +1,10 @@
-package plan
+package abilities
 
 import (
 	"reflect"
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -32,11 +31,11 @@ func TestPluginWithUnheardAnswersIsRefused(t *testing.T) {
 		err  error
 		want string
 	}{
-		"no delivery":            {checkWriterContract(describedWriter{}), "when its rows become visible"},
-		"only the method":        {checkWriterContract(removingWriter{describedWriter{info: direct}}), "the method Removes"},
-		"the method and a field": {checkWriterContract(removingWriter{describedWriter{info: removing}}), ""},
-		"only fields":            {checkWriterContract(describedWriter{info: direct}), ""},
-		"a wrapped reader":       {checkReaderContract(abilities.OfReader(storeReader{})), "the method Store"},
+		"no delivery":            {CheckWriter(describedWriter{}), "when its rows become visible"},
+		"only the method":        {CheckWriter(removingWriter{describedWriter{info: direct}}), "the method Removes"},
+		"the method and a field": {CheckWriter(removingWriter{describedWriter{info: removing}}), ""},
+		"only fields":            {CheckWriter(describedWriter{info: direct}), ""},
+		"a wrapped reader":       {CheckReader(OfReader(storeReader{})), "the method Store"},
 	} {
 		if (tt.err != nil) != (tt.want != "") || tt.err != nil && !strings.Contains(tt.err.Error(), tt.want) {
 			t.Errorf("%s: got %v, want %q", name, tt.err, tt.want)

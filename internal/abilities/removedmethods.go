@@ -1,4 +1,4 @@
-package plan
+package abilities
 
 import (
 	"context"
@@ -65,13 +65,13 @@ var removedOfWriters = []removedMethod{
 	{"Local", "LocalFiles", withMethodOf[interface{ Local() []string }]},
 }
 
-// checkReaderContract refuses a reader that has a removed method, and not the field that has taken its place.
-func checkReaderContract(reader plugins.Reader) error {
+// CheckReader refuses a reader that has a removed method, and not the field that has taken its place.
+func CheckReader(reader plugins.Reader) error {
 	return refuseRemoved(reader, "reader", removedOfReaders, plugins.SourceInfoOf)
 }
 
-// checkWriterContract is checkReaderContract for a writer. It also refuses one that describes itself without a Delivery.
-func checkWriterContract(writer plugins.Writer) error {
+// CheckWriter is CheckReader for a writer. It also refuses one that describes itself without a Delivery.
+func CheckWriter(writer plugins.Writer) error {
 	if plugins.DeliveryOf(writer).Visible == "" {
 		return fault.Fatal(plugins.ReasonConfig, "the author of the plugin must set plugins.TargetInfo.Delivery",
 			"the writer does not say when its rows become visible, so a retry could double them")
