@@ -23,6 +23,9 @@ var ooziePom string
 //go:embed hcat.xml
 var hcatPom string
 
+//go:embed OozieServer.java
+var oozieServer string
+
 //go:embed JHSCredentials.java
 var jhsCredentials string
 
@@ -86,6 +89,14 @@ func (o *Oozie) bringUp(ctx context.Context, h *SecureHadoop) error {
 	if err != nil {
 		return err
 	}
+	jars, err := classPath(dir)
+	if err != nil {
+		return err
+	}
+	main, err := j.cachedClass(ctx, o.box.cache, jars, "OozieServer", oozieServer)
+	if err != nil {
+		return err
+	}
 	launcher, err := os.ReadFile(filepath.Join(dir, "jars", "oozie-sharelib-oozie-5.2.1.jar"))
 	if err != nil {
 		return err
@@ -99,7 +110,7 @@ func (o *Oozie) bringUp(ctx context.Context, h *SecureHadoop) error {
 	argv := slices.Concat(j.serverArgv(o.box.dir, 512), h.kit.flags, []string{"--add-opens", "java.base/java.net=ALL-UNNAMED",
 		"-Doozie.home.dir=" + o.box.dir, "-Doozie.config.dir=" + o.box.path("conf"), "-Doozie.log.dir=" + o.box.path("log"),
 		"-Doozie.data.dir=" + o.box.path("data"), "-Doozie.log4j.file=log4j.properties", "-Dderby.system.durability=test",
-		"-cp", dir + "/classes:" + dir + "/jars/*:" + o.box.path("conf") + ":" + hcat + "/jars/*", "org.apache.oozie.server.EmbeddedOozieServer"})
+		"-cp", dir + "/classes:" + dir + "/jars/*:" + o.box.path("conf") + ":" + hcat + "/jars/*:" + main, "OozieServer"})
 	server := o.box.newProcess("oozie", argv, h.kit.env(o.box.dir, ""))
 	if err := server.start(); err != nil {
 		return err
