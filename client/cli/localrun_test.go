@@ -70,7 +70,7 @@ func TestLocalRunWithoutProcess(t *testing.T) {
 		t.Fatal(err)
 	}
 	other("list").want(t, 0, "r1", "RUNNING")
-	other("kill", "r1").want(t, errcode.ExitRunning, "an older version of weft is running it")
+	other("kill", "r1").want(t, errcode.ExitRunning, "an earlier weft is running it")
 	if err := lock.Close(); err != nil {
 		t.Fatal(err)
 	}

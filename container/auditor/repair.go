@@ -165,7 +165,7 @@ func (t *table) driftHint() string {
 	if t.repairs() {
 		return "somebody has edited the target, or has changed the source outside of its log"
 	}
-	return "this mirror is from an earlier release, so the audit only reports. With --compare-every 168h it also repairs"
+	return "this mirror is from an earlier weft, so the audit only reports. With --compare-every 168h it also repairs"
 }
 
 func (c *check) logKeys(kind difference, keys []string) {

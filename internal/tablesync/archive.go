@@ -58,7 +58,7 @@ var deleteHint = remedy.Hint("no row is deleted. To give up the rows that the so
 // askAboutArchive returns the question. deleted is 0 if the number of rows is unknown.
 func (t Target) askAboutArchive(deleted int64, hint plugins.Advice) error {
 	refusal := fault.Fatal(plugins.ReasonMassDelete, hint,
-		"the sync would delete the rows of %s that the source lacks, and the syncs of an earlier release have kept such rows", t.info().Name)
+		"the sync would delete the rows of %s that the source lacks, and the syncs of an earlier weft have kept such rows", t.info().Name)
 	return question.ArchivedRows.About("").Counting(deleted, 0).Mark(refusal)
 }
 

@@ -76,7 +76,7 @@ func (t Table) Status(name string, run Counts, now time.Time) Status {
 		}
 	case !s.Repairs(state):
 		status.Method, status.PeriodSeconds = Off, 0
-		status.Because += ", so only a comparison can check it. A mirror of an earlier release needs --compare-every for that"
+		status.Because += ", so only a comparison can check it. A mirror of an earlier weft needs --compare-every for that"
 	default:
 		status.IsOverdue = !state.Proved.IsZero() && now.After(s.Turn(state, now).Add(s.Period/4))
 	}

@@ -43,7 +43,7 @@ func (s *search) findByName(ctx context.Context) error {
 	}
 	s.startAnew()
 	if shared != nil {
-		s.Why += fmt.Sprintf("; an earlier version of weft had moved rows up to %s, perhaps some of these rows", shared.Stream.Shared)
+		s.Why += fmt.Sprintf("; an earlier weft had moved rows up to %s, perhaps some of these rows", shared.Stream.Shared)
 		s.Log.Warn(s.Why)
 	}
 	return nil

@@ -45,7 +45,7 @@ func (s *search) refuse(step progress) error {
 
 func (s *search) refuseShared(p checkpoint.Position) error {
 	return s.refuseUnclear(p.Stream.Shared,
-		"an earlier version of weft had one position for all runs of the job, %s; it is not known whether it has moved the rows of this run (%s) up to there", p.Stream.Shared, differences(s.Stream, p.Stream))
+		"an earlier weft had one position for all runs of the job, %s; it is not known whether it has moved the rows of this run (%s) up to there", p.Stream.Shared, differences(s.Stream, p.Stream))
 }
 
 // differences describes the differences between s and other, with the values of s.

@@ -69,5 +69,5 @@ func (s *search) shared() *checkpoint.Position {
 func (s *search) claimOld() {
 	s.Location, s.setBy, s.Stream.Shared = s.old.Location, s.old.Run, s.old.Location
 	s.History = []job.Increment{{Number: 1, Kind: job.EarlierRuns, Run: s.old.Run, Until: s.old.Location}}
-	s.Why = fmt.Sprintf("position %s: continues after %s, where run %s of an earlier version of weft ended", s.Stream.ID, s.Location, s.old.Run)
+	s.Why = fmt.Sprintf("position %s: continues after %s, where run %s of an earlier weft ended", s.Stream.ID, s.Location, s.old.Run)
 }

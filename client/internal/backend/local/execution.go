@@ -141,7 +141,7 @@ func (e *execution) Kill(ctx context.Context, reason string) (*job.Result, error
 		asked = true
 		err := c.files.requestKill(ctx, backend.KillCause(userName(e.session), reason))
 		if errors.Is(err, fs.ErrNotExist) {
-			problem := errcode.New(errcode.Running, "run "+e.run, errors.New("an older version of weft is running it"))
+			problem := errcode.New(errcode.Running, "run "+e.run, errors.New("an earlier weft is running it"))
 			problem.Hint, problem.Advice = remedy.Hint("%s; send SIGTERM to the process that has locked %s", remedy.NothingChanged, c.folder.Dir).Fields()
 			return problem
 		}
@@ -162,7 +162,7 @@ func (e *execution) Logs(ctx context.Context, r backend.LogRequest) error {
 	defer c.close()
 	log, err := c.files.openLog(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
-		return errcode.New(errcode.NotFound, "logs of run "+e.run, errors.New("it has not begun, or an older version of weft has run it"))
+		return errcode.New(errcode.NotFound, "logs of run "+e.run, errors.New("it has not begun, or an earlier weft has run it"))
 	}
 	if err != nil {
 		return err
