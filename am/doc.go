@@ -7,9 +7,8 @@
 //	internal/tablerun   moves one table: its plan, its journal and its commit
 //	internal/group      commits linked tables together, and adds the foreign keys between tables
 //	internal/feed       connects the run to the log of its source: log range and stream
+//	internal/step       runs blocking work beside the loop
 //	sched               makes all decisions on containers and splits
-//	tables              makes the list of a job with many tables
-//	plan                makes the plan of a table: columns and splits
 //	commit              makes the output visible
 //	snapshot            reads the source as of one moment
 //	resourcemanager     sends the heartbeat and requests containers
@@ -17,6 +16,9 @@
 //	dirtytable          writes the dirty rows into a Hive table
 //	tracker             calculates the progress
 //	web                 shows the status page
+//
+// The client makes plans too, so those packages lie outside of am. Package plan makes the plan of a table, and package
+// tables the list of a job with many tables. Both are in internal/plan at the root of the module.
 //
 // The same Master runs a job on YARN and in one process (`weft run`). On YARN,
 // Resources and Launcher talk to the cluster, and containers call over TLS. In one

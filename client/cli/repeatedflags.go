@@ -11,7 +11,7 @@ import (
 )
 
 // A flag that is given twice must not lose its first value unnoticed. A list collects its values. Any other flag refuses
-// a second value that differs, unless it is a switch or package override calls it harmless.
+// a second value that differs, unless it is a switch or one of jobsetting.RepeatableFlags.
 
 // refuseRepeatedFlags applies this rule to a command and to those below it.
 func refuseRepeatedFlags(cmd *cobra.Command) {

@@ -1,5 +1,5 @@
 // Package backend defines where runs execute. The packages local, yarn and kubernetes implement [Backend]. The
-// package client decides what happens to a run, and calls them.
+// other packages of client/internal, such as start and runhandle, decide what happens to a run, and call them.
 //
 // This package also has what all of them share: the [Session] with login, plugins and secrets, the
 // [Checks] of a job, and the functions that read and write a run folder. Both clusters share one

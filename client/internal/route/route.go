@@ -13,9 +13,10 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
-// Endpoint says where a job reads or writes, for people; see client.Endpoint.
+// Endpoint says where a job reads or writes, for people. It has no login. Unknown parts are empty.
 type Endpoint struct {
-	Plugin, Host     string
+	Plugin, Host string
+	// Database may also be a bucket or a database file. Object is a table, an index or a path; the first, if there are several.
 	Database, Object string
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// This file has the questions that a loop over the tables of a run asks once for each schema; see package sweep.
+// This file has the questions that a loop over the tables of a run asks once for each schema; see parallel.Sweep.
 // A table that an answer lacks is looked up alone, because the server may spell its name in another way, or hide it for a moment.
 
 // askSchema returns the zero value outside of such a loop, and if the server refuses the question.

@@ -1,4 +1,4 @@
-// Package phrase puts counts and settings into words. The findings of the package client and the
+// Package phrase puts counts and settings into words. The findings of the packages in client/internal and the
 // output of the commands use the same phrases.
 package phrase
 

@@ -24,7 +24,7 @@ type declaredType struct {
 	charset string
 }
 
-// loggedSynonyms adds to typeSynonyms.
+// loggedSynonyms adds to serverfacts.TypeSynonyms.
 var loggedSynonyms = map[string]string{"numeric": "decimal", "geomcollection": "geometrycollection"}
 
 // defaultSizes are those of types that are declared without one.
