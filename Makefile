@@ -65,7 +65,7 @@ test-long: ## run what make test leaves out (PART=core,race: only these parts, a
 	@$(call suite,long)
 
 race: ## run all tests of the engine and the plugins with the race detector (needs gcc); CI runs make test-long PART=race
-	CGO_ENABLED=1 $(GO) test -race -tags long -timeout 30m -p 2 ./am/... ./container/... ./internal/... ./plugins/... ./yarnrpc/...
+	CGO_ENABLED=1 $(GO) test -race -tags long -timeout 30m -p 2 ./am/... ./client/internal/backend/... ./container/... ./internal/... ./plugins/... ./yarnrpc/...
 
 fault: ## run the long fault tests: simulations (SEEDS=10000), random kills (KILLS=100), ApplicationMaster kills (MASTERS=30), runs on Kubernetes (ROUNDS=100); SECURE=1 runs all fault tests with Kerberos
 ifdef SECURE
