@@ -39,6 +39,9 @@ func TestUnusableRunFolderEndsTheRun(t *testing.T) {
 				if err := fsys.WriteFileExclusive(t.Context(), store, folder.Dir+"/"+tt.file, []byte(tt.text), 0o600); err != nil {
 					t.Fatal(err)
 				}
+				if err := folder.PutSpec(t.Context(), fixture.Spec(1)); err != nil {
+					t.Fatal(err)
+				}
 				l := newLife(t, fixture, fixture.Spec(1), store)
 				result, err := l.run(t.Context())
 				if err != nil || result.State != job.StateFailed || result.Reason != tt.reason || result.Hint == "" {

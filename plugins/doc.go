@@ -39,7 +39,7 @@
 // A reader is usually a [Describer], a [Splitter] and a [SourceDescriber]. A writer is a [TargetDescriber], and usually
 // a [Mapper] and a [Committer]. Both should be a [Checker]. The engine finds optional interfaces with [As], also through
 // wrappers. docs/internals/plugin-guide.md lists those of this package, and has a complete reader and writer. A writer
-// that can sync is a [SyncTarget]. Logs and catalogues have their interfaces in internal packages, which other modules cannot use.
+// that can sync is a [SyncTarget]. Package cdc has the contract of a log. That of a catalogue is internal, so other modules cannot use it.
 //
 // The files row_*.go have the batches and their columns, and convert_*.go the conversion of values.
 // The other files are the contract. This package imports the standard library only.

@@ -34,7 +34,7 @@ type SchemaChanges struct {
 	IsRebuilt bool `json:"rebuilt,omitempty"`
 	// StaleColumns stay, although the source has lost them.
 	StaleColumns []string `json:"stale_columns,omitempty"`
-	// BetterTypes names the columns that keep the type of an earlier release, although a new target would get another.
+	// BetterTypes names the columns that keep the type of an earlier weft, although a new target would get another.
 	BetterTypes []BetterType `json:"better_types,omitempty"`
 	// ChosenTypes are the columns whose types the user has chosen, also in a new table. Only the planner reads it.
 	ChosenTypes []ChosenType `json:"-"`

@@ -28,8 +28,6 @@ jobs:
       options: --privileged --init
     steps:
       - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0 # some tests build earlier releases
       - name: Install the tools that fetch the servers
         run: |
           git config --global --add safe.directory "$PWD"

@@ -37,7 +37,7 @@ type Status struct {
 	// Method is ranges, comparison or off. Because says why it is not ranges.
 	Method  string `json:"method"`
 	Because string `json:"because,omitempty"`
-	// OnlyReports says that the audit changes no row, because an earlier release has created the mirror.
+	// OnlyReports says that the audit changes no row, because an earlier weft has created the mirror.
 	OnlyReports bool `json:"only_reports,omitempty"`
 	// PeriodSeconds is the time in which the audit wants to compare all rows once.
 	PeriodSeconds float64 `json:"period_seconds,omitempty"`

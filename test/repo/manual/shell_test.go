@@ -77,6 +77,9 @@ func parseScript(text string) (script, error) {
 				s.calls = append(s.calls, call)
 			}
 		case *syntax.Redirect:
+			if isHere := node.Op == syntax.Hdoc || node.Op == syntax.DashHdoc; isHere && !node.ClosePos.IsValid() {
+				err = errors.Join(err, errors.New("a here-document has no end"))
+			}
 			if node.Hdoc != nil && strings.HasPrefix(node.Hdoc.Lit(), "{") {
 				s.jobs = append(s.jobs, node.Hdoc.Lit())
 			}
