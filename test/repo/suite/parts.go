@@ -27,10 +27,14 @@ const (
 	long = "long"
 )
 
+// allButFirst is a rule that leaves a sample of a package to the part short. Of the tests without the tag long that no other
+// rule takes, it takes all but the first of each file.
+const allButFirst = "all-but-first"
+
 // rule is a line of partsFile. It puts one test, or the tests of some files, into a part.
 type rule struct {
 	part string
-	// tests is the name of a test, or a pattern for the names of files.
+	// tests is the name of a test, or a pattern for the names of files, or allButFirst.
 	tests string
 	line  int
 }
@@ -101,6 +105,8 @@ func (p *pkg) cutIntoParts(rules []rule) error {
 	raceRules := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.part != race })
 	usualRules := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.part == race })
 	longRules := slices.DeleteFunc(slices.Clone(usualRules), func(r rule) bool { return r.part == short })
+	further := slices.IndexFunc(usualRules, func(r rule) bool { return r.tests == allButFirst })
+	hasSample := make(map[string]bool)
 	for _, t := range p.tests {
 		if isFuzzTarget(t.name) { // .ci/run plays its stored inputs, and its own part tries new ones
 			add(t, nil, pick.If(t.needsTag, core, short))
@@ -114,7 +120,14 @@ func (p *pkg) cutIntoParts(rules []rule) error {
 		if _, ok := ruleFor(t, raceRules); ok {
 			add(t, raceRules, race)
 		}
-		part := add(t, usualRules, short)
+		otherwise := short
+		if _, isTaken := ruleFor(t, usualRules); !isTaken && further >= 0 {
+			if hasSample[t.file] {
+				otherwise, isUsed[usualRules[further]] = usualRules[further].part, true
+			}
+			hasSample[t.file] = true
+		}
+		part := add(t, usualRules, otherwise)
 		if part == short && p.tagAddsServers {
 			add(t, longRules, long)
 		}

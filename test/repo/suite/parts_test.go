@@ -44,6 +44,19 @@ func TestShortTestsRunAgainIfTheTagAddsServers(t *testing.T) {
 	}
 }
 
+func TestSampleHasTheFirstTestOfEachFile(t *testing.T) {
+	p := &pkg{tests: []test{{name: "TestA1", file: "a_test.go"}, {name: "TestA2", file: "a_test.go"}, {name: "TestA3", file: "a_test.go"},
+		{name: "TestB1", file: "b_test.go"}, {name: "TestB2", file: "b_test.go"}, {name: "TestC1", file: "c_test.go", needsTag: true}}}
+	if err := p.cutIntoParts([]rule{{part: core, tests: allButFirst}, {part: "wide", tests: "TestB1"}}); err != nil {
+		t.Fatal(err)
+	}
+	for part, want := range map[string]string{short: "TestA1 TestB2", core: "TestA2 TestA3", "wide": "TestB1", long: "TestC1"} {
+		if got := strings.Join(namesOf(p.parts[part]), " "); got != want {
+			t.Errorf("the part %s has %q, want %q", part, got, want)
+		}
+	}
+}
+
 // The tests below check parts.txt and times.txt of this module.
 
 func TestEachPartHasATimeWithinTheLimit(t *testing.T) {
