@@ -10,8 +10,11 @@ import (
 	"github.com/weft-hadoop/weft/plugins/mysql/wire"
 )
 
-// writeErrorClasses overrides errorClasses for writers.
-var writeErrorClasses = map[int]wire.ErrorClass{
+// errorClass is local, so that the table below needs no field names.
+type errorClass sqlconn.ErrorClass
+
+// writeErrorClasses has the errors that mean something else to a writer than wire.WrapError says.
+var writeErrorClasses = map[int]errorClass{
 	1044: {plugins.Fatal, plugins.ReasonPermission, "check the name of the database; if it is right, grant the account INSERT, and CREATE for the table of checkpoints"},
 	1142: {plugins.Fatal, plugins.ReasonPermission, "grant the account INSERT, SELECT, UPDATE, DELETE and CREATE on the database, which also has the table of checkpoints. " +
 		"To sync or replace a table, it also needs ALTER, DROP and CREATE TEMPORARY TABLES"},

@@ -304,7 +304,7 @@ func (w *keyWriter) typeText(of reflect.Type, path string) string {
 		return "time"
 	case of == reflect.TypeFor[plugins.Advice]():
 		return w.typeText(reflect.TypeFor[[]plugins.AdvicePart](), path)
-	case of == reflect.TypeFor[job.Spec]() || of == reflect.TypeFor[job.Spec](): // its keys are weft's own, and may change
+	case of == reflect.TypeFor[job.Spec](): // its keys are weft's own, and may change
 		return "object"
 	case of == reflect.TypeFor[json.RawMessage]() || kind == reflect.Interface:
 		return "any"

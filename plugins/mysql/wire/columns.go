@@ -83,4 +83,5 @@ func ParseDefinition(p []byte) (ColumnDefinition, error) {
 	return d, nil
 }
 
+// IsTimestamp reports whether the column is a TIMESTAMP, whose values depend on the zone of the session.
 func (d ColumnDefinition) IsTimestamp() bool { return d.Type == TypeTimestamp }

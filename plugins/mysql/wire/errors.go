@@ -80,12 +80,12 @@ func ParseError(p []byte) error {
 	return e
 }
 
-// ErrorClass is local, so that the tables below need no field names.
-type ErrorClass sqlconn.ErrorClass
+// errorClass is local, so that the table below needs no field names.
+type errorClass sqlconn.ErrorClass
 
 // errorClasses of the numbers (errmsg.h and the server error reference of MySQL
 // and MariaDB). What is not here is Permanent.
-var errorClasses = map[int]ErrorClass{
+var errorClasses = map[int]errorClass{
 	1045: {plugins.Fatal, plugins.ReasonAuth, "check username and password, and from which hosts the account may connect"},
 	// MySQL 8.4 also says this of some users that do not exist, to hide that they do not.
 	1524: {plugins.Fatal, plugins.ReasonAuth, "check username; if the account exists, give it an authentication plugin that the server has loaded"},
