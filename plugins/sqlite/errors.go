@@ -14,7 +14,7 @@ import (
 // errorClasses of primary result codes (sqlite.org/rescode.html).
 // What is not here is Permanent.
 var errorClasses = map[int]sqlconn.ErrorClass{
-	1:          {Class: plugins.Fatal, Reason: plugins.ReasonConfig},
+	codeError:  {Class: plugins.Fatal, Reason: plugins.ReasonConfig},
 	3:          {Class: plugins.Fatal, Reason: plugins.ReasonPermission},
 	codeBusy:   {Class: plugins.Transient, Reason: plugins.ReasonTimeout, Hint: "another process writes to the file, or reads it in one long transaction"},
 	codeLocked: {Class: plugins.Transient, Reason: plugins.ReasonTimeout},
@@ -24,25 +24,29 @@ var errorClasses = map[int]sqlconn.ErrorClass{
 	13:         {Class: plugins.Transient, Reason: plugins.ReasonSpace, Hint: "the disk is full"},
 	14: {Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Hint: "check the path. With weft submit it is one of the node on which a container runs: " +
 		"use weft run, or a folder that all nodes share"},
-	17: {Class: plugins.Transient, Reason: plugins.ReasonChanged},
-	26: {Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "the file is no SQLite database, or an encrypted one"},
+	codeSchema: {Class: plugins.Transient, Reason: plugins.ReasonChanged},
+	26:         {Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "the file is no SQLite database, or an encrypted one"},
 }
 
 // Result codes that are looked for.
 const (
+	codeError      = 1
 	codeBusy       = 5
 	codeLocked     = 6
 	codeDisk       = 10
+	codeSchema     = 17
 	codeConstraint = 19
 )
 
 func wrapError(op string, err error) error {
 	return sqlconn.WrapError(op, err, func(err error) sqlconn.ErrorClass {
-		m := errorClasses[primaryCode(err)]
-		if strings.Contains(err.Error(), "no such ") { // the words of SQLite: table, column, function: they have no codes
-			m.Reason = plugins.ReasonNotFound
+		// A missing table, column or function has no code of its own. It gets that of a changed schema if another
+		// connection creates a table at the same moment.
+		code := primaryCode(err)
+		if (code == codeError || code == codeSchema) && strings.Contains(err.Error(), "no such ") { // the words of SQLite
+			return sqlconn.ErrorClass{Class: plugins.Fatal, Reason: plugins.ReasonNotFound}
 		}
-		return m
+		return errorClasses[code]
 	})
 }
 
