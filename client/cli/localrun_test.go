@@ -50,7 +50,7 @@ func TestLocalRunFromAnotherProcess(t *testing.T) {
 	}
 }
 
-// The process of a run has died. The folder of an older weft has no files for other processes.
+// The process of a run has died. The folder of an earlier weft has no files for other processes.
 func TestLocalRunWithoutProcess(t *testing.T) {
 	home, _ := broken(t)
 	other := func(args ...string) ran { return weftAt(t, home, nil, args...) }
@@ -64,7 +64,7 @@ func TestLocalRunWithoutProcess(t *testing.T) {
 		}
 		other("list", "--all").want(t, 0, "r1", "FAILED")
 	}
-	other("logs", "r1").want(t, errcode.ExitUsage, "older version")
+	other("logs", "r1").want(t, errcode.ExitUsage, "an earlier weft has run it")
 	lock, _, err := fsys.Lock(t.Context(), folder.FS, folder.Dir)
 	if err != nil {
 		t.Fatal(err)
