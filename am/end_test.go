@@ -33,13 +33,13 @@ func TestUnusableRunFolderEndsTheRun(t *testing.T) {
 				fixture := bigFixture()
 				store := mem.New(mem.Options{})
 				folder := checkpoint.Folder{FS: store, Dir: "/weft/runs/r1"}
-				if err := fsys.MkdirAll(t.Context(), store, folder.Dir, 0o700); err != nil {
-					t.Fatal(err)
-				}
-				if err := fsys.WriteFileExclusive(t.Context(), store, folder.Dir+"/"+tt.file, []byte(tt.text), 0o600); err != nil {
+				if err := folder.Create(t.Context()); err != nil {
 					t.Fatal(err)
 				}
 				if err := folder.PutSpec(t.Context(), fixture.Spec(1)); err != nil {
+					t.Fatal(err)
+				}
+				if err := fsys.WriteAndRename(t.Context(), store, folder.Dir+"/"+tt.file, []byte(tt.text), 0o600, store.Rename); err != nil {
 					t.Fatal(err)
 				}
 				l := newLife(t, fixture, fixture.Spec(1), store)
