@@ -242,7 +242,7 @@ func (r *Run) StorePlan(ctx context.Context, journal *checkpoint.Journal, state 
 }
 
 // summarySubjects has the findings that the summary repeats, each with the subject by which the master finds it in the log.
-var summarySubjects = map[plugins.Reason]string{jobsetting.Reason: jobsetting.SessionZoneKey, plan.ReasonAssumedZone: plan.AssumedZoneSubject}
+var summarySubjects = map[plugins.Reason]string{jobsetting.SessionZoneReason: jobsetting.SessionZoneKey, plan.ReasonAssumedZone: plan.AssumedZoneSubject}
 
 func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 	if r.o.Files.refusal != nil {

@@ -17,8 +17,8 @@ const (
 	SessionZoneKey = "sessionTimezone"
 	// ZoneOfServer is the value for the zone in which a new session of the server begins.
 	ZoneOfServer = "server"
-	// Reason marks the result of Note.
-	Reason plugins.Reason = "session zone"
+	// SessionZoneReason marks the result of Note.
+	SessionZoneReason plugins.Reason = "session zone"
 )
 
 var offset = lazyregexp.New(`^[+-](0\d|1[0-4]):[0-5]\d$`)
@@ -46,7 +46,7 @@ func SessionZoneNote(setup plugins.Setup, what, side, serverZone string) []plugi
 	if !HasDefaultSessionZone(setup) || serverZone == "" || IsUTC(serverZone) {
 		return nil
 	}
-	note := plugins.Finding{Severity: plugins.Note, Reason: Reason, Text: what + " runs in UTC, but the " + side + " has the time zone " + serverZone}
+	note := plugins.Finding{Severity: plugins.Note, Reason: SessionZoneReason, Text: what + " runs in UTC, but the " + side + " has the time zone " + serverZone}
 	return []plugins.Finding{note.WithAdvice(remedy.Hint("%s runs it in that zone", remedy.Setting(SessionZoneKey, ZoneOfServer)))}
 }
 

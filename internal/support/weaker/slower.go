@@ -9,5 +9,5 @@ const SlowerSubject = "slower"
 
 // ReportSlower logs a sentence that says what is done instead, and why. It is no warning, because the result is the same.
 func ReportSlower(log *slog.Logger, sentence string) {
-	log.Info(sentence, "subject", Subject)
+	log.Info(sentence, "subject", SlowerSubject)
 }
