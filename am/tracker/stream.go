@@ -51,3 +51,6 @@ func (s *Stream) WorstFirst() []StreamTable {
 		return slices.Index(states, a.State) - slices.Index(states, b.State)
 	})
 }
+
+// DelaySeconds is DelayMillis in seconds, for the pages.
+func (t StreamTable) DelaySeconds() float64 { return float64(t.DelayMillis) / 1000 }

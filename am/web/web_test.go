@@ -107,3 +107,16 @@ func TestPageOfManyTables(t *testing.T) {
 		}
 	}
 }
+
+func TestPageOfAStream(t *testing.T) {
+	w := httptest.NewRecorder()
+	Page{Snapshot: func() tracker.Snapshot {
+		table := tracker.StreamTable{Name: "<b>", State: tracker.TableStreaming, DelayMillis: 42_000, Changes: plugins.Changes{Inserted: 1234}}
+		return tracker.Snapshot{RunID: "shop-1", Stream: &tracker.Stream{Tables: []tracker.StreamTable{table}}}
+	}}.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
+	for _, want := range []string{"&lt;b&gt;", "1,234", "42 s", "</html>"} {
+		if !strings.Contains(w.Body.String(), want) {
+			t.Errorf("the page lacks %q:\n%s", want, w.Body)
+		}
+	}
+}
