@@ -17,7 +17,7 @@ const (
 	SessionZoneKey = "sessionTimezone"
 	// ZoneOfServer is the value for the zone in which a new session of the server begins.
 	ZoneOfServer = "server"
-	// SessionZoneReason marks the result of Note.
+	// SessionZoneReason marks the result of SessionZoneNote.
 	SessionZoneReason plugins.Reason = "session zone"
 )
 

@@ -23,7 +23,7 @@ func TestHiddenValuesOfATableAreInNoOtherColumn(t *testing.T) {
 
 func TestHiddenValuesOfAFileAreInNoOtherColumn(t *testing.T) {
 	s := newSite(t)
-	text, typed := s.write("mail=canary/in.csv", "id,mail\n1,canary\n"), filepath.Join(s.home, "in.parquet")
+	text, typed := s.write("in.csv", "id,mail\n1,canary\n"), filepath.Join(s.home, "in.parquet")
 	s.weft("copy", text, typed).Want(t, 0)
 	const byIndex = `[{"name":"id","index":0},{"name":"mail","index":1},{"name":"again","index":1}]`
 	for _, c := range []struct{ file, columns, other string }{
@@ -34,11 +34,12 @@ func TestHiddenValuesOfAFileAreInNoOtherColumn(t *testing.T) {
 	} {
 		s.rig.WantGuarded(t, rig.SharedValue{Source: []string{c.file, "--reader=column=" + c.columns}, Hidden: "mail", Other: c.other})
 	}
+	inPartition := s.write("mail=canary/in.csv", "id,mail\n1,canary\n")
 	for columns, refusal := range map[string]string{
 		byIndex: "again reads the same field",
 		`[{"name":"mail","isPart":true},{"name":"file","fromFile":"path"}]`: "file contains it",
 	} {
-		reader := `{"name": "hdfs", "parameter": {"path": "file://` + text + `", "fileType": "text", "column": ` + columns + `}}`
+		reader := `{"name": "hdfs", "parameter": {"path": "file://` + inPartition + `", "fileType": "text", "column": ` + columns + `}}`
 		s.weft("run", s.job(reader, `{"name": "stream", "parameter": {}}`, `{"drop": ["mail"]}`, "")).Want(t, 2, refusal)
 	}
 }
