@@ -83,7 +83,8 @@ func TestSession(t *testing.T) {
 	}
 
 	_, err = s.Exec(t.Context(), "SELECT * FROM nothing")
-	wantError(t, err, plugins.Fatal, plugins.ReasonNotFound, "Table not found 'nothing' (state 42S02, code 10001)")
+	wantError(t, err, plugins.Fatal, plugins.ReasonNotFound, "Table not found 'nothing'")
+	wantError(t, err, plugins.Fatal, plugins.ReasonNotFound, " (state 42S02, code 10001)") // Hive 4.2 puts the id of the query before it
 	_, err = s.Exec(t.Context(), "SELEC 1")
 	wantError(t, err, plugins.Fatal, plugins.ReasonConfig, "ParseException")
 	_, err = s.Exec(t.Context(), "CREATE DATABASE default")
