@@ -3,13 +3,14 @@ import java.net.Socket;
 
 /**
  * Hive's metastore and HiveServer2 in one JVM, which saves a third of the memory of two. Configuration comes from
- * hive-site.xml and core-site.xml on the class path; the arguments are the metastore's port and, if there is to be one,
- * anything for a HiveServer2.
+ * hive-site.xml, core-site.xml and server-site.xml on the class path. Clients share the first two. The arguments are the
+ * metastore's port and, if there is to be one, anything for a HiveServer2.
  */
 public class HiveServers {
   private static final long START_LIMIT_MS = 300_000;
 
   public static void main(String[] args) throws Exception {
+    org.apache.hadoop.conf.Configuration.addDefaultResource("server-site.xml");
     int port = Integer.parseInt(args[0]);
     Thread metastore = new Thread(() -> {
       try {

@@ -18,6 +18,9 @@ var hive3Pom string
 //go:embed HiveServers.java
 var hiveServers string
 
+//go:embed QuickLocalFiles.java
+var quickLocalFiles string
+
 // HiveVersion is a release of Hive.
 type HiveVersion string
 
@@ -72,10 +75,14 @@ func prepareHive(ctx context.Context, cache string, version HiveVersion) (kit hi
 		return kit, err
 	}
 	launcher, err := kit.jvm.cachedClass(ctx, cache, kit.classPath, "HiveServers", hiveServers)
+	if err != nil {
+		return kit, err
+	}
+	files, err := kit.jvm.cachedClass(ctx, cache, kit.classPath, "QuickLocalFiles", quickLocalFiles)
 	if err == nil && version == Hive4 {
 		kit.archive, err = kit.jvm.archiveOf(ctx, folder, kit.classPath)
 	}
-	kit.classPath += ":" + launcher
+	kit.classPath += ":" + launcher + ":" + files
 	return kit, err
 }
 
@@ -93,6 +100,7 @@ func hiveOpens() []string {
 func (k hiveKit) argv(dir, class string, args ...string) []string {
 	argv := []string{k.jvm.java, "-Xmx512m", "-Djava.io.tmpdir=" + dir + "/tmp",
 		"-Dderby.stream.error.file=" + dir + "/log/derby.log", "-Dderby.system.durability=test",
+		"-Dderby.language.statementCacheSize=2000", // with the usual 100, the metastore spends a quarter of its time on compiling SQL
 		"-Dlog4j2.configurationFile=" + dir + "/conf/log4j2.properties"}
 	argv = append(append(argv, quickStartFlags()...), k.flags...)
 	path := dir + "/conf:" + k.classPath // the jars of Hive 1 and 2 have settings for the log

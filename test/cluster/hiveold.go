@@ -32,7 +32,8 @@ func prepareOldHive(ctx context.Context, cache string, compiler jvm, version Hiv
 		return hiveKit{}, err
 	}
 	kit := hiveKit{jvm: j, classPath: jars}
-	for class, source := range map[string]string{"HiveServers": hiveServers, "TServerSocketKeepAlive": loopbackSocket, "SecureIOUtils": secureIOUtils} {
+	for class, source := range map[string]string{"HiveServers": hiveServers, "QuickLocalFiles": quickLocalFiles,
+		"TServerSocketKeepAlive": loopbackSocket, "SecureIOUtils": secureIOUtils} {
 		folder, err := j.cachedClass(ctx, cache, jars, class, source)
 		if err != nil {
 			return hiveKit{}, err
@@ -50,7 +51,7 @@ func (l hiveLayout) writeOld() error {
 	conf := filepath.Join(l.dir, "conf")
 	site := l.hive().with(props{
 		"datanucleus.autoCreateSchema": "true", "datanucleus.schema.autoCreateAll": "true", "hive.metastore.schema.verification": "false",
-		"hive.metastore.server.min.threads": "2", "hive.cbo.enable": "false",
+		"hive.metastore.server.min.threads": "2", "hive.cbo.enable": "false", "hive.log4j.file": "",
 		"hive.support.concurrency": "false", "hive.txn.manager": "org.apache.hadoop.hive.ql.lockmgr.DummyTxnManager",
 		"hive.cluster.delegation.token.store.class": "org.apache.hadoop.hive.thrift.MemoryTokenStore",
 	})

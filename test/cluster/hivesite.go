@@ -33,6 +33,7 @@ func (l hiveLayout) write() error {
 		"hive-site.xml":      l.hive().xml(),
 		"metastore-site.xml": l.hive().xml(),
 		"core-site.xml":      l.core().xml(),
+		"server-site.xml":    props{"fs.file.impl": "QuickLocalFiles"}.xml(),
 		"log4j2.properties":  hiveLog4j,
 	}
 	for name, text := range files {
@@ -83,6 +84,7 @@ func (l hiveLayout) hive() props {
 		"hive.server2.webui.port": "-1", "hive.server2.authentication": "NOSASL", "hive.server2.enable.doAs": "false",
 		"hive.server2.transport.mode": "binary", "hive.server2.thrift.min.worker.threads": "2",
 		"hive.server2.materializedviews.registry.impl": "DUMMY", "hive.server2.tez.initialize.default.sessions": "false",
+		"hive.log4j.file": l.dir + "/conf/log4j2.properties", "hive.async.log.enabled": "false",
 		"hive.server2.logging.operation.enabled": "false", "hive.server2.session.hook": "",
 		"hive.execution.engine": "mr", "mapreduce.framework.name": "local", "hive.exec.counters.pull.interval": "50",
 		"hive.support.concurrency": "true", "hive.txn.manager": "org.apache.hadoop.hive.ql.lockmgr.DbTxnManager",
