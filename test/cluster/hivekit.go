@@ -98,7 +98,7 @@ func hiveOpens() []string {
 
 // argv is the command line of a Java program of Hive that works in dir.
 func (k hiveKit) argv(dir, class string, args ...string) []string {
-	argv := []string{k.jvm.java, "-Xmx512m", "-Djava.io.tmpdir=" + dir + "/tmp",
+	argv := []string{k.jvm.java, "-Xmx1g", "-Djava.io.tmpdir=" + dir + "/tmp",
 		"-Dderby.stream.error.file=" + dir + "/log/derby.log", "-Dderby.system.durability=test",
 		"-Dderby.language.statementCacheSize=2000", // with the usual 100, the metastore spends a quarter of its time on compiling SQL
 		"-Dlog4j2.configurationFile=" + dir + "/conf/log4j2.properties"}
