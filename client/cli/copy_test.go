@@ -39,11 +39,9 @@ func newShop(t *testing.T) *shop {
 	t.Helper()
 	maria := servers.MariaDB(t)
 	s := &shop{t: t, home: t.TempDir(), postgres: servers.Postgres(t)}
-	schema, err := maria.NewSchema(t.Context())
-	if err == nil {
-		s.dwh, err = s.postgres.NewDatabase(t.Context())
-	}
-	if err == nil {
+	schema := maria.Schema(t)
+	var err error
+	if s.dwh, err = s.postgres.NewDatabase(t.Context()); err == nil {
 		s.db, err = sql.Open("mysql", maria.DSN(schema))
 	}
 	if err != nil {

@@ -25,8 +25,7 @@ type rotatedLogin struct {
 
 func newRotatedLogin(t *testing.T, u *testUI) rotatedLogin {
 	db := shared.MariaDB(t)
-	schema, err := db.NewSchema(t.Context())
-	failOn(t, err)
+	schema := db.Schema(t)
 	_, port, _ := strings.Cut(db.Addr(), ":")
 	l := rotatedLogin{u, schema, port, func(format string) {
 		t.Helper()

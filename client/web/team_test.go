@@ -175,8 +175,7 @@ func TestViewerSeesNoValueAndNoPassword(t *testing.T) {
 	people := newTestTeam(t)
 	editor := people.editor
 	db := shared.MariaDB(t)
-	schema, err := db.NewSchema(t.Context())
-	failOn(t, err)
+	schema := db.Schema(t)
 	for _, statement := range []string{"CREATE TABLE %s.t (id bigint PRIMARY KEY)", "INSERT INTO %s.t VALUES ('" + value + "')",
 		"CREATE TABLE %s.copy_t (id varchar(20))", // its trigger names the value without quotes
 		"CREATE TRIGGER %[1]s.refuses BEFORE INSERT ON %[1]s.copy_t FOR EACH ROW BEGIN SET @why = NEW.id; SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = @why; END"} {

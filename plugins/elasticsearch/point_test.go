@@ -14,8 +14,7 @@ func TestPointsOfMySQL(t *testing.T) {
 	var databases cluster.Shared
 	t.Cleanup(func() { databases.Close() })
 	s, mysql := firstServer(t), databases.MySQL(t, cluster.MySQL84)
-	schema, err := mysql.NewSchema(t.Context())
-	must(t, err)
+	schema := mysql.Schema(t)
 	db, err := sql.Open("mysql", mysql.DSN(schema)+"&multiStatements=true")
 	must(t, err)
 	defer db.Close()

@@ -35,11 +35,7 @@ func newSchema(t testing.TB) *schema {
 
 func schemaOf(t testing.TB, db *cluster.Database) *schema {
 	t.Helper()
-	name, err := db.NewSchema(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &schema{t: t, name: name, db: db}
+	return &schema{t: t, name: db.Schema(t), db: db}
 }
 
 var onAllServers = flag.Bool("all", false, "run each test on each version of MySQL")

@@ -61,15 +61,6 @@ func (d *Database) Addr() string { return net.JoinHostPort(d.Host, strconv.Itoa(
 // Admin is root's pool of connections, over the Unix socket. It belongs to the Database: do not close it.
 func (d *Database) Admin() *sql.DB { return d.admin }
 
-// NewSchema creates an empty schema with a unique name, so that tests can share the server.
-func (d *Database) NewSchema(ctx context.Context) (string, error) {
-	name := fmt.Sprintf("s%d_%d", time.Now().UnixMilli()%1e9, d.schemas.Add(1))
-	if _, err := d.admin.ExecContext(ctx, "CREATE DATABASE `"+name+"`"); err != nil {
-		return "", fmt.Errorf("create schema: %w", err)
-	}
-	return name, nil
-}
-
 // Kill sends SIGKILL to the server and waits until it has ended.
 func (d *Database) Kill() error { return d.proc.kill() }
 

@@ -114,7 +114,7 @@ func (s *Shared) Hive(t testing.TB, version HiveVersion) *Hive {
 	return s.get(t, spec, func(ctx context.Context) (io.Closer, error) { return StartHive(ctx, opts) }).(*Hive)
 }
 
-// MariaDB returns the shared MariaDB. Tests take a schema of their own with NewSchema.
+// MariaDB returns the shared MariaDB. Tests take a schema of their own with Schema.
 func (s *Shared) MariaDB(t testing.TB) *Database {
 	t.Helper()
 	return s.usual(t, serverSpec{MariaDB: true}).(*Database)

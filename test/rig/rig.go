@@ -37,7 +37,7 @@ type Table struct {
 // Schema makes an empty schema and a pool for it.
 func (r *Rig) Schema(t testing.TB) (string, *sql.DB) {
 	t.Helper()
-	schema := NewSchema(t, r.DB)
+	schema := r.DB.Schema(t)
 	pool, err := sql.Open("mysql", r.DB.DSN(schema))
 	if err != nil {
 		t.Fatal(err)

@@ -41,10 +41,7 @@ var typesWithEdgeValues = map[string]string{
 // The server runs each change of a type that weft takes for harmless, and compares the values.
 func TestHarmlessChangesOfTypesKeepValues(t *testing.T) {
 	onServers(t, func(t *testing.T, server *cluster.Database) {
-		schema, err := server.NewSchema(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		schema := server.Schema(t)
 		db, err := sql.Open("mysql", server.DSN(schema)+"&multiStatements=true")
 		if err != nil {
 			t.Fatal(err)

@@ -66,8 +66,7 @@ var account = rig.Params{"username": cluster.DatabaseUser, "password": cluster.D
 
 func newMariaDB(t *testing.T) database {
 	server := shared.MariaDB(t)
-	name, err := server.NewSchema(t.Context())
-	must(t, err)
+	name := server.Schema(t)
 	return open(t, "mysql", server.DSN(name), account.And(rig.Params{"url": "jdbc:mysql://" + server.Addr() + "/" + name}))
 }
 

@@ -12,7 +12,6 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/rig"
 )
 
 // Database is a new, empty database of one system.
@@ -91,7 +90,7 @@ func NewMariaDB(t *testing.T) *Database { return NewMySQL(t, Shared.MariaDB(t)) 
 
 // NewMySQL returns a new database on a server of MySQL or MariaDB.
 func NewMySQL(t *testing.T, server *cluster.Database) *Database {
-	name := rig.NewSchema(t, server)
+	name := server.Schema(t)
 	return &Database{T: t, Plugin: "mysql", Address: server.Addr(), Name: name, Query: QueryOf(t, "mysql", server.DSN(name))}
 }
 
