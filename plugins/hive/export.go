@@ -146,7 +146,7 @@ func (r *reader) exportTo(ctx context.Context, e *export, place string, want int
 		return nil, err
 	}
 	// The vectorized parser of text reads some fields otherwise than SELECT * does. Hive 1 lacks it, and refuses this.
-	if _, err := s.Exec(ctx, "SET hive.vectorized.use.vector.serde.deserialize=false"); err != nil && !errors.As(err, new(*hiveserver.Error)) {
+	if err := setIfKnown(ctx, s, "hive.vectorized.use.vector.serde.deserialize=false"); err != nil {
 		return nil, err
 	}
 	if err := r.disableResultsCache(ctx, s); err != nil {
@@ -189,6 +189,14 @@ func (r *reader) exportTo(ctx context.Context, e *export, place string, want int
 	}
 	splits, err := r.cut(ctx, l, want)
 	return splits, unreadableExport(err)
+}
+
+// setIfKnown changes a setting of a session. It ignores the refusal of a release that lacks the setting.
+func setIfKnown(ctx context.Context, s *hiveserver.Session, setting string) error {
+	if _, err := s.Exec(ctx, "SET "+setting); !errors.As(err, new(*hiveserver.Error)) {
+		return err
+	}
+	return nil
 }
 
 // disableResultsCache turns off the cache of query results, which is on by default. With it Hive 4 writes the rows of

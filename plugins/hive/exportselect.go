@@ -59,6 +59,11 @@ func describeTable(ctx context.Context, s *hiveserver.Session, name string) (*re
 
 func (r *reader) describeQuery(ctx context.Context, s *hiveserver.Session) (*relation, error) {
 	rel := &relation{with: r.config.query.with, from: "FROM (\n" + r.config.query.body + "\n) " + queryAlias}
+	// The optimizer of Hive 4.2 fails on an empty result with a TIMESTAMP WITH LOCAL TIME ZONE. This lets Hive do without
+	// it then. The export has a session of its own.
+	if err := setIfKnown(ctx, s, "hive.cbo.fallback.strategy=ALWAYS"); err != nil {
+		return nil, err
+	}
 	none := "SELECT * " + rel.from + " LIMIT 0"
 	result, err := s.Query(ctx, rel.with+none)
 	if err != nil {
