@@ -105,7 +105,8 @@ func (w *warehouse) findFormat(t *metastore.Table, s metastore.Storage) (_ forma
 		}
 	case serde == "JsonSerDe" && strings.HasPrefix(s.Serializer, "org.apache."):
 		f.Rows = jsonRows
-		if !t.IsOfHive4() || strings.Contains(s.Serializer, "hcatalog") || strings.EqualFold(p["json.binary.format"], "rawstring") {
+		isRaw := !t.IsOfHive4() || strings.Contains(s.Serializer, "hcatalog") || strings.EqualFold(p["json.binary.format"], "rawstring")
+		if isRaw && !s.HasJSONOfHive41 { // Hive 4.1 decodes each text that looks like base64, so only base64 is safe there
 			f.Binary = "text"
 		}
 	default:

@@ -30,6 +30,8 @@ type reading struct {
 	TimeFormats    string `json:"timeFormats,omitempty"`
 	ShortBooleans  bool   `json:"shortBooleans,omitempty"`
 	EmptyLineIsRow bool   `json:"emptyLineIsRow,omitempty"`
+	// HasJSONOfHive41 is the field of metastore.Storage.
+	HasJSONOfHive41 bool `json:"jsonOfHive41,omitempty"`
 	// CaseMatters says that Hive misses a name in a file that differs only in case.
 	CaseMatters bool   `json:"caseMatters,omitempty"`
 	AvroSchema  string `json:"avroSchema,omitempty"`
@@ -93,6 +95,7 @@ func (r *reader) layoutOf(t *table, name string, partition *metastore.Partition,
 	if l.Format.parsesTexts() && (hasType(own, plugins.KindDatetime) || t.IsOfHive4() && hasType(own, plugins.KindTimestamp)) {
 		l.Reading.TimeFormats = p[timestampFormats]
 	}
+	l.Reading.HasJSONOfHive41 = s.HasJSONOfHive41
 	l.Reading.ShortBooleans, l.Reading.EmptyLineIsRow = site.isTrue(metastore.ShortBooleans), t.IsOfHive4() && p.isTrue("text.null.empty.line")
 	return l, nil
 }
@@ -117,7 +120,7 @@ func (r *reader) newDecoder(l layout, keys []string) (fileformat.Decoder, []plug
 		return slices.Contains(keys, c.Name) || !isOfOlderRun && !slices.Contains(l.Columns, c.Name)
 	})
 	rules := &hivetype.Rules{IsHive3: l.Reading.Hive == 3, Zone: r.setup.Zone, ShortBooleans: l.Reading.ShortBooleans, RawBytes: l.Format.Binary == "text",
-		InvalidAsNull: r.config.InvalidAsNull, TruncateNanos: r.config.TruncateNanos}
+		HasJSONOfHive41: l.Reading.HasJSONOfHive41, InvalidAsNull: r.config.InvalidAsNull, TruncateNanos: r.config.TruncateNanos}
 	var err error
 	if rules.TimeFormats, err = hivetype.ParseTimeFormats(l.Reading.TimeFormats); err != nil && r.readsTimes() {
 		return nil, nil, &needsServerError{hint: `read the times as texts: {"name": "...", "type": "string"}`,

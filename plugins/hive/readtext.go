@@ -23,6 +23,7 @@ type lines struct {
 	// split cuts a line into fields; nil if the decoder of the text does it.
 	split  func(line []byte) ([][]byte, *plugins.RowError)
 	fields []lineField
+	rules  *hivetype.Rules
 }
 
 var _ textfile.Layout = (*lines)(nil)
@@ -44,7 +45,7 @@ func (r *reader) lineDecoder(l layout, columns []plugins.Column, rules *hivetype
 	if l.Format.Rows == jsonRows {
 		rules.Storage = hivetype.JSON
 	}
-	s := &lines{layout: l, maxRowBytes: textfile.MaxRowBytes(r.setup)}
+	s := &lines{layout: l, rules: rules, maxRowBytes: textfile.MaxRowBytes(r.setup)}
 	texts := make([]plugins.Column, len(columns))
 	casts := make([]textfile.Converter, len(columns))
 	for i, c := range columns {
@@ -241,8 +242,10 @@ func (s *lines) Append(b *plugins.Batch, row textfile.Row) (broken *plugins.RowE
 		if f.at < len(row.Fields) && f.stored.Name != "" {
 			text = row.Fields[f.at]
 		}
-		if isJSON && text != nil {
-			text = hivetype.JSONText(text, f.stored.Kind, s.Reading.Hive == 3)
+		if isJSON && text != nil && f.isStrict {
+			text = hivetype.Unquote(text)
+		} else if isJSON && text != nil {
+			text = hivetype.JSONText(text, f.stored.Kind, s.rules)
 		}
 		if f.isStrict {
 			text = bytes.TrimSpace(text)

@@ -29,6 +29,8 @@ const (
 type Rules struct {
 	Storage Storage
 	IsHive3 bool
+	// HasJSONOfHive41 chooses the rules of JsonSerDe since Hive 4.1.
+	HasJSONOfHive41 bool
 	// Zone is that of Hive's server.
 	Zone *time.Location
 	// TimeFormats is timestamp.formats.

@@ -182,6 +182,8 @@ func replaceInvalid(text []byte) (valid []byte) {
 // toBytes takes a text that is not base64 as it is.
 func (l *leaf) toBytes(dst *plugins.Vector, text []byte, n *note) bool {
 	switch {
+	case l.guesses():
+		return guessBytes(dst, text)
 	case l.rules.RawBytes || !l.parses(Delimited) && !l.parses(JSON):
 	case bytes.IndexByte(text, '\n') < 0 && ParseBinary(dst, text) == nil:
 		return true
@@ -223,6 +225,8 @@ func looseBase64(text []byte) []byte {
 func (l *leaf) toBool(dst *plugins.Vector, text []byte, n *note) bool {
 	var value bool
 	switch word := string(text); {
+	case l.guesses():
+		return guessBool(dst, text, n)
 	case word == "true" || word == "false":
 		value = word == "true"
 	case l.from.Kind != plugins.KindString || l.parses(JSON) && !l.rules.IsHive3:

@@ -2,10 +2,8 @@ package hivetype
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -152,7 +150,7 @@ func (s Scanner) atEnd() bool { return IsEnd(s.Token()) }
 func (c *caster) appendLeaf(dst, token []byte, n *note) (_ []byte, err error) {
 	text := Unquote(token)
 	if c.rules.Storage == JSON {
-		text = JSONText(token, c.to.Value.Kind, c.rules.IsHive3)
+		text = JSONText(token, c.to.Value.Kind, c.rules)
 	} else if c.from.Value.Kind == plugins.KindBytes {
 		c.value.Reset(plugins.KindBytes)
 		if err := ParseBinary(&c.value, text); err != nil {
@@ -168,22 +166,6 @@ func (c *caster) appendLeaf(dst, token []byte, n *note) (_ []byte, err error) {
 		return fmt.Appendf(plugins.AppendText(append(dst, '"'), &c.value, 0, 6), `%03d"`, c.leaf.nanos), nil
 	}
 	return AppendJSON(dst, &c.value, 0), nil
-}
-
-// JSONText returns the text of a JSON value that JsonSerDe converts to a kind. For a string, Hive 4 writes
-// numbers and objects anew.
-func JSONText(value []byte, to plugins.Kind, isHive3 bool) []byte {
-	switch first := value[0]; {
-	case first == '"' || isHive3 || to != plugins.KindString:
-	case first == '{' || first == '[':
-		var compact bytes.Buffer
-		_ = json.Compact(&compact, value) // Scan has checked it
-		return compact.Bytes()
-	case first <= '9' && bytes.ContainsAny(value, ".eE"):
-		x, _ := strconv.ParseFloat(string(value), 64) // infinity if it is too large, as in Java
-		return appendJavaFloat(nil, x, 64)
-	}
-	return Unquote(value)
 }
 
 func (c *caster) appendStruct(dst, object []byte, n *note) (_ []byte, err error) {

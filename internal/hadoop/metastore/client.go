@@ -54,8 +54,8 @@ type Client struct {
 	conn *thrift.Conn // nil if there is no working connection
 	next int          // index of the address to use next
 
-	// release is the answer of Release; 0 before its first call.
-	release atomic.Int64
+	// version is the answer of Version; nil before the first one.
+	version atomic.Pointer[string]
 }
 
 // New returns a Client. It does not connect.

@@ -96,8 +96,12 @@ func (c *Client) eachNamedTable(ctx context.Context, database string, names []st
 		r, err = c.call(ctx, "get tables of "+database, method{"get_table_objects_by_name", m.exceptions}, request[:2])
 		tables = r.Structs(0)
 	}
-	for _, t := range tables {
-		visit(tableOf(t))
+	for _, s := range tables {
+		t, err := c.tableWithRules(ctx, s)
+		if err != nil {
+			return err
+		}
+		visit(t)
 	}
 	return err
 }

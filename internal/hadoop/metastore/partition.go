@@ -74,7 +74,8 @@ func (c *Client) EnsurePartitions(ctx context.Context, t *Table, partitions ...*
 		return nil, err
 	}
 	if isOnePlain && len(added) == 1 {
-		return map[string]*Partition{names[0]: partitionOf(added[0])}, nil
+		p := partitionOf(added[0])
+		return map[string]*Partition{names[0]: p}, c.noteJSONRules(ctx, &p.Storage)
 	}
 	return c.Partitions(ctx, t, names)
 }
@@ -105,7 +106,8 @@ func (c *Client) Partition(ctx context.Context, database, table string, values .
 	if err != nil {
 		return nil, err
 	}
-	return partitionOf(r.Struct(0)), nil
+	p := partitionOf(r.Struct(0))
+	return p, c.noteJSONRules(ctx, &p.Storage)
 }
 
 // DropPartition drops a partition, which may be missing. Its files stay.
@@ -162,6 +164,9 @@ func (c *Client) Partitions(ctx context.Context, t *Table, names []string) (map[
 		for _, s := range r.Structs(0) {
 			p := partitionOf(s)
 			if err := p.checkValues(t); err != nil {
+				return nil, err
+			}
+			if err := c.noteJSONRules(ctx, &p.Storage); err != nil {
 				return nil, err
 			}
 			if p.Storage.shareColumns(previous) {

@@ -30,6 +30,9 @@ type Storage struct {
 	Buckets int64
 	// IsSkewed says that rows are in folders by their values (STORED AS DIRECTORIES).
 	IsSkewed bool
+	// HasJSONOfHive41 says that the SerDe is the JsonSerDe of Hive 4.1 or later. It reads bytes, booleans and numbers
+	// otherwise than before.
+	HasJSONOfHive41 bool
 
 	raw thrift.Struct
 }

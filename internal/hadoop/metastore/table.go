@@ -112,7 +112,7 @@ func (c *Client) Table(ctx context.Context, database, name string) (*Table, erro
 	request := thrift.Struct{{ID: 1, Value: database}, {ID: 2, Value: name}}
 	r, err := c.call(ctx, op, method{"get_table_req", exceptions}, thrift.Struct{{ID: 1, Value: request.With(3, capabilities())}})
 	if err == nil {
-		return tableOf(r.Struct(0).Struct(1)), nil
+		return c.tableWithRules(ctx, r.Struct(0).Struct(1))
 	}
 	if !lacksMethod(err) {
 		return nil, err
@@ -120,7 +120,13 @@ func (c *Client) Table(ctx context.Context, database, name string) (*Table, erro
 	if r, err = c.call(ctx, op, method{"get_table", exceptions}, request); err != nil {
 		return nil, err
 	}
-	return tableOf(r.Struct(0)), nil
+	return c.tableWithRules(ctx, r.Struct(0))
+}
+
+// tableWithRules is tableOf with what only the server's release tells.
+func (c *Client) tableWithRules(ctx context.Context, s thrift.Struct) (*Table, error) {
+	t := tableOf(s)
+	return t, c.noteJSONRules(ctx, &t.Storage)
 }
 
 // EnsureTable creates a table if there is none with this name: an external one, unless its Kind is

@@ -12,7 +12,19 @@ import (
 const unnamedRelease = "3.0"
 
 // Version returns the release of Hive as exactly as the metastore tells it: "3.1.3000.7.1.9.0-387", or only "2".
+// It asks the server only once.
 func (c *Client) Version(ctx context.Context) (string, error) {
+	if known := c.version.Load(); known != nil {
+		return *known, nil
+	}
+	version, err := c.askVersion(ctx)
+	if err == nil {
+		c.version.Store(&version)
+	}
+	return version, err
+}
+
+func (c *Client) askVersion(ctx context.Context) (string, error) {
 	const op = "get the release of the metastore"
 	r, err := c.call(ctx, op, method{name: "getVersion"}, nil)
 	if err != nil && !isRefusal(err) {
@@ -40,12 +52,18 @@ func (c *Client) Version(ctx context.Context) (string, error) {
 
 // Release returns the first number of Version. CDP is 3, although its tables have the fields of Hive 4.
 func (c *Client) Release(ctx context.Context) (int, error) {
-	if known := c.release.Load(); known > 0 {
-		return int(known), nil
+	version, err := c.Version(ctx)
+	return majorOf(version), err
+}
+
+// noteJSONRules sets Storage.HasJSONOfHive41. Only a storage with JSON costs a call.
+func (c *Client) noteJSONRules(ctx context.Context, s *Storage) error {
+	if !strings.HasSuffix(s.Serializer, ".JsonSerDe") {
+		return nil
 	}
 	version, err := c.Version(ctx)
-	c.release.Store(int64(majorOf(version)))
-	return majorOf(version), err
+	s.HasJSONOfHive41 = majorOf(version) >= 4 && !strings.HasPrefix(version, "4.0")
+	return err
 }
 
 // majorOf returns 0 if a version does not begin with a number.
