@@ -83,10 +83,11 @@ func TestTablesAsHiveShowsThem(t *testing.T) {
 		}
 		const commas, lazy = "ROW FORMAT DELIMITED FIELDS TERMINATED BY ','", "ROW FORMAT SERDE 'org.apache.hadoop.hive.serde2.lazy.LazySimpleSerDe' "
 		record := func(fields string) string { return `{"type": "record", "name": "r", "fields": [` + fields + `]}` }
+		withoutScheme := func(url string) string { return strings.Replace(url, "file://", "", 1) } // Hive 4.2 takes no schema from file://
 		w.query(
 			"CREATE TABLE grown STORED AS AVRO TBLPROPERTIES ('avro.schema.literal'='"+record(`{"name": "id", "type": "int"}`)+"')", "INSERT INTO grown VALUES (1)",
-			"ALTER TABLE grown SET TBLPROPERTIES ('avro.schema.literal'='none', 'avro.schema.url'="+file("schema/grown", record(
-				`{"name": "number", "aliases": ["id"], "type": "long"}, {"name": "tax", "type": ["null", "int"], "default": null}, {"name": "Unit", "type": "string", "default": "kg"}`))+")",
+			"ALTER TABLE grown SET TBLPROPERTIES ('avro.schema.literal'='none', 'avro.schema.url'="+withoutScheme(file("schema/grown", record(
+				`{"name": "number", "aliases": ["id"], "type": "long"}, {"name": "tax", "type": ["null", "int"], "default": null}, {"name": "Unit", "type": "string", "default": "kg"}`)))+")",
 			"CREATE TABLE replaced (d date, phone string, s struct<a:int,b:int>) STORED AS ORC",
 			"INSERT INTO replaced SELECT DATE '0001-01-01', '555', named_struct('a', 1, 'b', 2)",
 			"SET metaconf:hive.metastore.disallow.incompatible.col.type.changes=false",
