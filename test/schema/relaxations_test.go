@@ -205,6 +205,15 @@ func TestMarkedRowLeavesItsUniqueValueToANewOne(t *testing.T) {
 	})
 }
 
+func TestChosenEnumGetsNoEmptyMember(t *testing.T) {
+	source := dbrig.NewMariaDB(t).Exec("CREATE TABLE t (id int PRIMARY KEY, link enum('a', 'b'))", "INSERT INTO t VALUES (1, 'b')")
+	target, flags := dbrig.NewMariaDB(t), []string{"--with", "schema", "--type", "link=enum('a','b','c')"}
+	source.SyncSays(target, 0, "1 inserted", flags...)
+	source.Exec("INSERT IGNORE INTO t VALUES (2, 'invalid')").SyncSays(target, 3, "because of --type", flags...)
+	target.Expect("SELECT column_type FROM information_schema.columns WHERE table_schema = database() AND table_name = 't' AND column_name = 'link'", "enum('a','b','c')")
+	target.Expect(linkRows, "1|b")
+}
+
 func TestRulesGiveWayToRowsThatMySQLHasNotChecked(t *testing.T) {
 	eachMySQL(t, func(t *testing.T, newDatabase func(*testing.T) *dbrig.Database) {
 		source := newDatabase(t).Exec("CREATE TABLE t (id int PRIMARY KEY, link enum('a', 'b'))", "INSERT INTO t VALUES (1, 'b')")
