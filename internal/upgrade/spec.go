@@ -32,8 +32,8 @@ func QuoteNumericSecrets(settings []byte, root string, secrets map[string]string
 	return append(quoted, settings[copied:]...), pointers
 }
 
-// MayLackSessionZone reports whether a stored job is the same as one that names the time zone of its sessions, although it
-// has stored none. weft 0.6.0 has run each command of Sqoop in UTC.
+// MayLackSessionZone reports whether a stored job may have no time zone of sessions only because of its age. weft 0.6.0
+// has stored none for a command of Sqoop. A retry of that command now has a zone, and is still the same job.
 func MayLackSessionZone(frontEnd remedy.FrontEnd, storedZone string) bool {
 	return frontEnd == remedy.Sqoop && storedZone == ""
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 )
@@ -54,14 +55,7 @@ func portOf(k *cluster.KDC) string {
 // shell is the environment of a user.
 type shell []string
 
-func (s shell) lookup(name string) (string, bool) {
-	for _, v := range s {
-		if value, ok := strings.CutPrefix(v, name+"="); ok {
-			return value, true
-		}
-	}
-	return "", false
-}
+func (s shell) lookup(name string) (string, bool) { return testenv.Lookup(s)(name) }
 
 func (s shell) run(t *testing.T, argv ...string) string {
 	t.Helper()
