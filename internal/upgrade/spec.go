@@ -33,7 +33,7 @@ func QuoteNumericSecrets(settings []byte, root string, secrets map[string]string
 }
 
 // MayLackSessionZone reports whether a stored job may have no time zone of sessions only because of its age. weft 0.6.0
-// has stored none for a command of Sqoop. A retry of that command now has a zone, and is still the same job.
+// has run each command of Sqoop in UTC, and has stored no zone. A retry of that command names one, and is still the same job.
 func MayLackSessionZone(frontEnd remedy.FrontEnd, storedZone string) bool {
 	return frontEnd == remedy.Sqoop && storedZone == ""
 }

@@ -30,7 +30,7 @@ type reading struct {
 	TimeFormats    string `json:"timeFormats,omitempty"`
 	ShortBooleans  bool   `json:"shortBooleans,omitempty"`
 	EmptyLineIsRow bool   `json:"emptyLineIsRow,omitempty"`
-	// HasJSONOfHive41 is the field of metastore.Storage.
+	// HasJSONOfHive41 says that the JsonSerDe of Hive 4.1 or later reads the lines.
 	HasJSONOfHive41 bool `json:"jsonOfHive41,omitempty"`
 	// CaseMatters says that Hive misses a name in a file that differs only in case.
 	CaseMatters bool   `json:"caseMatters,omitempty"`
