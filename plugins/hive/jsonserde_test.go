@@ -31,10 +31,10 @@ func TestJSONFollowsTheReleaseOfHive4(t *testing.T) {
 	for _, version := range []cluster.HiveVersion{cluster.Hive40, cluster.Hive4} {
 		t.Run(string(version), func(t *testing.T) {
 			w := newWorld(t, version)
-			flags := []string{"true", "false", `"true"`, `"TRUE"`, `"False"`, `" false"`, `" FALSE"`, `"no"`, `""`, "0", "1", "-2"}
+			flags := []string{"true", "false", `"true"`, `"TRUE"`, `"False"`, `" false"`, `" FALSE"`, `"no"`, `""`, "0", "1", "-2",
+				`" true"`, `"0"`, `"1"`, "0.0", "1.5"}
 			blobs := []string{`"YWJj"`, `"YQ=="`}
 			if version == cluster.Hive4 {
-				flags = append(flags, `"0"`, `"1"`, "0.0", "1.5")
 				blobs = append(blobs, `"YQ"`, `"a b!"`, `"YWJj\n"`, `"é"`, "1234", "true", "1.50")
 			}
 			w.jsonTable("flags", "boolean", usualJSON, flags...)

@@ -11,11 +11,10 @@ import (
 )
 
 // JSONText returns the text of a JSON value that JsonSerDe converts to a kind. For a string, Hive 4 writes numbers and
-// objects anew. For the booleans and bytes of Hive 4.1 a text keeps its quotes, because they change its meaning.
+// objects anew. A text keeps its quotes where they change its meaning.
 func JSONText(value []byte, to plugins.Kind, rules *Rules) []byte {
-	isGuessed := rules.HasJSONOfHive41 && (to == plugins.KindBool || to == plugins.KindBytes)
 	switch first := value[0]; {
-	case isGuessed:
+	case rules.guessesJSON(to):
 		return value
 	case first == '"' || rules.IsHive3 || to != plugins.KindString:
 	case isNestedJSON(value):
@@ -33,10 +32,10 @@ func JSONText(value []byte, to plugins.Kind, rules *Rules) []byte {
 
 func isNestedJSON(value []byte) bool { return value[0] == '{' || value[0] == '[' }
 
+func isJSONNumber(value []byte) bool { return value[0] == '-' || isDigit(value[0]) }
+
 // isFraction reports whether a JSON value is a number with a point or an exponent.
-func isFraction(value []byte) bool {
-	return (value[0] == '-' || isDigit(value[0])) && bytes.ContainsAny(value, ".eE")
-}
+func isFraction(value []byte) bool { return isJSONNumber(value) && bytes.ContainsAny(value, ".eE") }
 
 // asJavaDecimal spells a number as Java's BigDecimal does without trailing zeros: 1.50 is 1.5, and 100.0 is 1E+2.
 func asJavaDecimal(value []byte) []byte {
@@ -53,22 +52,29 @@ func asJavaDecimal(value []byte) []byte {
 	return fmt.Appendf(d.append(nil, len(d.digits)-1), "E%+d", exponent)
 }
 
-// guessBool reads a JSON value as Hive 4.1 does. Only the word false and the integer 0 are false.
-func guessBool(dst *plugins.Vector, value []byte, n *note) bool {
+// guessBool reads a JSON value as Hive 4 does. Words and integers have their usual meaning. Any other value, such as "1"
+// or 1.5, is false in Hive 4.0, and true since Hive 4.1.
+func guessBool(dst *plugins.Vector, value []byte, rules *Rules, n *note) bool {
 	if isNestedJSON(value) {
 		return false
 	}
-	word := string(value)
-	text := Unquote(value)
-	isFalse := bytes.EqualFold(text, []byte("false")) || string(trim(text)) == "false" || word == "0" || word == "-0"
-	if isFalse {
-		dst.AppendInt(0)
-		return true
+	text, isTrue := Unquote(value), rules.HasJSONOfHive41
+	switch word := string(trim(text)); {
+	case word == "true":
+		isTrue = true
+	case word == "false" || bytes.EqualFold(text, []byte("false")):
+		isTrue = false
+	case isJSONNumber(value) && !isFraction(value):
+		isTrue = word != "0" && word != "-0"
 	}
-	if word != "1" && !bytes.EqualFold(text, []byte("true")) {
+	bit, word := int64(0), "false"
+	if isTrue {
+		bit, word = 1, "true"
+	}
+	if string(value) != strconv.FormatInt(bit, 10) && !bytes.EqualFold(text, []byte(word)) {
 		n.change = respelled
 	}
-	dst.AppendInt(1)
+	dst.AppendInt(bit)
 	return true
 }
 
@@ -90,5 +96,7 @@ func guessBytes(dst *plugins.Vector, value []byte) bool {
 	return true
 }
 
-// guesses reports whether booleans and bytes are JSON values for Hive 4.1.
-func (l *leaf) guesses() bool { return l.parses(JSON) && l.rules.HasJSONOfHive41 }
+// guessesJSON reports whether JsonSerDe makes the values of a kind from JSON values of any type.
+func (r *Rules) guessesJSON(to plugins.Kind) bool {
+	return to == plugins.KindBool && !r.IsHive3 || to == plugins.KindBytes && r.HasJSONOfHive41
+}

@@ -182,7 +182,7 @@ func replaceInvalid(text []byte) (valid []byte) {
 // toBytes takes a text that is not base64 as it is.
 func (l *leaf) toBytes(dst *plugins.Vector, text []byte, n *note) bool {
 	switch {
-	case l.guesses():
+	case l.parses(JSON) && l.rules.guessesJSON(plugins.KindBytes):
 		return guessBytes(dst, text)
 	case l.rules.RawBytes || !l.parses(Delimited) && !l.parses(JSON):
 	case bytes.IndexByte(text, '\n') < 0 && ParseBinary(dst, text) == nil:
@@ -225,11 +225,11 @@ func looseBase64(text []byte) []byte {
 func (l *leaf) toBool(dst *plugins.Vector, text []byte, n *note) bool {
 	var value bool
 	switch word := string(text); {
-	case l.guesses():
-		return guessBool(dst, text, n)
+	case l.parses(JSON) && l.rules.guessesJSON(plugins.KindBool):
+		return guessBool(dst, text, l.rules, n)
 	case word == "true" || word == "false":
 		value = word == "true"
-	case l.from.Kind != plugins.KindString || l.parses(JSON) && !l.rules.IsHive3:
+	case l.from.Kind != plugins.KindString:
 		if value = l.number.parse(text, false) && !l.number.isZero(); word != "0" && word != "1" {
 			n.change = respelled
 		}
