@@ -36,14 +36,18 @@ func TestCellsOfClickHouse(t *testing.T)      { playGroup(t, clickHouseTables) }
 func TestCellsOfDocumentStores(t *testing.T)  { playGroup(t, documentStores) }
 func TestCellsOfKafka(t *testing.T)           { playGroup(t, topics) }
 
-// Transactional tables are too slow for one part, so each of their two deliveries has a test.
+// Transactional tables are too slow for one part, so their modes are divided among three tests.
 
 func TestCellsOfTransactionalHiveAdd(t *testing.T) {
 	playModes(t, transactionalTables, firstCopy, appending, increment)
 }
 
 func TestCellsOfTransactionalHiveReplace(t *testing.T) {
-	playModes(t, transactionalTables, replace, oneDay, syncing, cdc)
+	playModes(t, transactionalTables, replace, oneDay)
+}
+
+func TestCellsOfTransactionalHiveSync(t *testing.T) {
+	playModes(t, transactionalTables, syncing, cdc)
 }
 
 func playGroup(t *testing.T, g group) { playModes(t, g, append(modes, oneDay)...) }
