@@ -52,9 +52,13 @@ func (w *world) wantEqual(table string) {
 
 // textTable creates a table with these lines.
 func (w *world) textTable(name, columns string, lines ...string) {
+	w.tableOfLines(name, columns, "ROW FORMAT DELIMITED FIELDS TERMINATED BY '|' COLLECTION ITEMS TERMINATED BY ','", lines)
+}
+
+// tableOfLines creates an external table whose only file has these lines.
+func (w *world) tableOfLines(name, columns, rowFormat string, lines []string) {
 	file := rig.File(w.t, "rows", strings.Join(lines, "\n")+"\n")
-	w.query(fmt.Sprintf("CREATE EXTERNAL TABLE %s (%s) ROW FORMAT DELIMITED FIELDS TERMINATED BY '|' COLLECTION ITEMS TERMINATED BY ',' LOCATION 'file://%s'",
-		name, columns, filepath.Dir(file)))
+	w.query(fmt.Sprintf("CREATE EXTERNAL TABLE %s (%s) %s LOCATION 'file://%s'", name, columns, rowFormat, filepath.Dir(file)))
 }
 
 func TestExportKeepsEveryValue(t *testing.T) {

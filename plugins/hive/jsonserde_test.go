@@ -4,11 +4,9 @@ package hive
 
 import (
 	"fmt"
-	"path/filepath"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/rig"
 )
 
 const (
@@ -18,12 +16,11 @@ const (
 
 // jsonTable creates a table that has each JSON value in a column of a type, and in a list of that type.
 func (w *world) jsonTable(name, typ, rowFormat string, values ...string) {
-	var lines string
+	var lines []string
 	for i, value := range values {
-		lines += fmt.Sprintf(`{"id": %d, "v": %s, "list": [%[2]s]}`+"\n", i, value)
+		lines = append(lines, fmt.Sprintf(`{"id": %d, "v": %s, "list": [%[2]s]}`, i, value))
 	}
-	w.query(fmt.Sprintf("CREATE EXTERNAL TABLE %s (id int, v %s, list array<%[2]s>) %s LOCATION 'file://%s'",
-		name, typ, rowFormat, filepath.Dir(rig.File(w.t, "rows", lines))))
+	w.tableOfLines(name, fmt.Sprintf("id int, v %s, list array<%[1]s>", typ), rowFormat, lines)
 }
 
 // Hive 4.1 has changed how JsonSerDe reads booleans, numbers and bytes.
