@@ -50,6 +50,9 @@ func (r *Reader) hideUnread(e plugins.RowError) plugins.RowError {
 		return e
 	}
 	e.Cause = "the reader's cause is not shown, because it may quote a hidden value"
+	if e.Code == plugins.RowEncoding && r.readsFiles() {
+		e.Cause += ". If the file is not damaged, name its character set with the setting encoding"
+	}
 	if e.Place != "" && !r.isConcealed {
 		e.Cause = e.Place + ": " + e.Cause
 	}

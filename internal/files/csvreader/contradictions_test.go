@@ -29,7 +29,11 @@ func warningsOf(t *testing.T, r *Reader) string {
 
 func TestUTF8IsNotReadInAnotherEncoding(t *testing.T) {
 	const refused, chinese, western = "error: *the file is in UTF-8", `,"encoding":"GB18030"`, `,"encoding":"Windows-1252"`
+	const mixed = "error: *the file mixes two encodings"
 	cases := []tableCase{
+		{"after other lines", "id,s\n1,D\xfcren\n" + strings.Repeat("2,Müller\n", 5000), western, mixed},
+		{"before another line", "id,s\n1,北京\n2,北京\n3,\xb1\xb1\n", chinese, mixed},
+		{"one line by chance", "id,s\n1,\xb1\xb1\n2,\xd0\xbb\xd0\xa1\xd0\xa1\n", chinese, "id bigint|s string\n1|北\n2|谢小小"},
 		{"Chinese", "id,s\n1,北京\n", chinese, refused},
 		{"a German word", "id,s\n1,Müller\n", chinese, refused},
 		{"Russian", "id,s\n1,Анна\n", `,"encoding":"Windows-1251"`, refused},
@@ -48,7 +52,8 @@ func TestUTF8IsNotReadInAnotherEncoding(t *testing.T) {
 		cases = append(cases, tableCase{name, text, chinese, "id bigint|s string\n1|" + name})
 	}
 	inferAll(t, "f.csv", cases)
-	inferAll(t, "f.jsonl", []tableCase{{"JSON", `{"s":"北京"}`, chinese, refused}})
+	inferAll(t, "f.jsonl", []tableCase{{"JSON", `{"s":"北京"}`, chinese, refused},
+		{"JSON without its encoding", "{\"s\":\"\xb1\xb1\"}", "", "error: *is not in UTF-8"}})
 	tableCase{"no inference", "", chinese, refused}.check(t, map[string]string{"f": "1,北京\n"})
 }
 

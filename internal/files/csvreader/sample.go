@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/infer"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
@@ -220,12 +221,17 @@ func (s *sampler) findEncoding(ctx context.Context, c *Config) error {
 		return unclear("the encoding", &infer.Unclear{Why: fmt.Sprintf("%s is in UTF-8, and %s is not", inUTF8, inOther),
 			Hint: "read them in two jobs, or save all in UTF-8"})
 	case inOther != "":
-		why := inOther + " is not in UTF-8, and has no byte order mark that names its character set"
-		return remedy.Attach(s.encodingHint(), unclear("the encoding", &infer.Unclear{Why: why}))
+		return s.unknownEncoding(inOther)
 	case marked != "":
 		s.findings = append(s.findings, plugins.Finding{Severity: plugins.Note, Key: "encoding", Text: marked + ", as its first bytes say"})
 	}
 	return nil
+}
+
+// unknownEncoding refuses a file that is not in UTF-8.
+func (s *sampler) unknownEncoding(name string) error {
+	why := name + " is not in UTF-8, and has no byte order mark that names its character set"
+	return remedy.Attach(s.encodingHint(), unclear("the encoding", &infer.Unclear{Why: why}))
 }
 
 // encodingHint asks for the encoding of a file. Only that of the earlier files is a remedy with a value, because weft head and
@@ -265,7 +271,8 @@ func (s *sampler) warnOfTwoEncodings(name string, lines []byte, other, chosen st
 		return
 	}
 	if _, fits := charset.Decode(lines); fits {
-		s.warn("encoding", remedy.JobHint("check these letters, and set %s if they are garbled", remedy.Reader("encoding", "")),
+		instead := remedy.Reader("encoding", pick.If(chosen == other, "UTF-8", other))
+		s.warn("encoding", remedy.JobHint("check these letters. If they are garbled, load this file again with %s", instead),
 			"%s is read as %s, but its few letters beyond ASCII fit both UTF-8 and %s", name, chosen, other)
 	}
 }

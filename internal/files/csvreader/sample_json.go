@@ -10,6 +10,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/infer"
@@ -78,6 +79,8 @@ func (t *typeSample) readJSON(ctx context.Context, source filesource.File) error
 				t.addObject(o, isSeen)
 			} else if line := bytes.TrimSpace(row.Raw); objects == 0 && (string(line) == "{" || string(line) == "[") {
 				return false, notJSONLines(text.Name, "an object or a list spans several lines")
+			} else if firstBroken == nil && t.config.Encoding == "" && !utf8.Valid(row.Raw) {
+				firstBroken = t.unknownEncoding(text.Name)
 			} else if firstBroken == nil {
 				firstBroken = notJSONLines(text.Name, e.Cause)
 			}

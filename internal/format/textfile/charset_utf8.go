@@ -1,6 +1,7 @@
 package textfile
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"unicode"
@@ -33,35 +34,51 @@ func IsMostlyUTF8(text []byte) bool {
 	return good >= 9*bad
 }
 
-// utf8Watcher reports a text that is in UTF-8, although it is read in another character set. Nearly any bytes are valid in
-// those, so the letters would be garbled without an error. The watcher stops at the first bytes that are not UTF-8.
+// utf8Watcher reports a text that is mostly in UTF-8, although it is read in another character set. Nearly any bytes are
+// valid in those, so the letters would be garbled without an error. A single line proves nothing, because some words of
+// GB18030 are valid UTF-8 by chance.
 type utf8Watcher struct {
-	r      io.Reader
-	text   *Text
-	isDone bool
+	r    io.Reader
+	text *Text
+	// inUTF8 and inOther count the lines that are not ASCII.
+	inUTF8, inOther int
+	isDone          bool
 }
 
 func (w *utf8Watcher) Read(p []byte) (int, error) {
 	n, err := w.r.Read(p)
-	if w.isDone || !HasNonASCII(p[:n]) {
+	if w.isDone {
 		return n, err
 	}
-	part := wholeCharacters(p[:n])
-	if !utf8.Valid(part) {
-		w.isDone = true
+	var valid []byte
+	for line := range bytes.Lines(wholeCharacters(p[:n])) {
+		if !utf8.Valid(line) {
+			w.inOther++
+		} else if HasNonASCII(line) {
+			w.inUTF8++
+			valid = append(valid, line...)
+		}
+	}
+	if w.isDone = w.inUTF8 > w.inOther && w.text.Charset.IsRefutedBy(valid); !w.isDone {
 		return n, err
 	}
-	if !w.text.Charset.IsRefutedBy(part) {
-		return n, err
-	}
-	w.isDone = true
-	problem := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "read " + w.text.Name,
-		Err: fmt.Errorf("the file is in UTF-8, so its letters are garbled if it is read as %s", w.text.Charset)}
-	hint := remedy.JobHint("read it with %s. If other files are in %s, read them in two jobs", remedy.Reader("encoding", "UTF-8"), w.text.Charset.String())
-	if refusal := w.text.OnUTF8(problem.WithAdvice(hint)); refusal != nil {
+	if refusal := w.text.OnUTF8(w.problem()); refusal != nil {
 		return 0, refusal
 	}
 	return n, err
+}
+
+func (w *utf8Watcher) problem() error {
+	charset, asUTF8 := w.text.Charset.String(), remedy.Reader("encoding", "UTF-8")
+	what := "the file is in UTF-8"
+	hint := remedy.JobHint("read it with %s. If other files are in %s, read them in two jobs", asUTF8, charset)
+	if w.inOther > 0 {
+		what = "the file mixes two encodings, and is mostly in UTF-8"
+		hint = remedy.JobHint("save all its lines in one encoding. With %s, the other lines become dirty rows", asUTF8)
+	}
+	problem := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "read " + w.text.Name,
+		Err: fmt.Errorf("%s, so its letters are garbled if it is read as %s", what, charset)}
+	return problem.WithAdvice(hint)
 }
 
 // wholeCharacters drops the characters of UTF-8 that the ends of a part of a text have cut.
