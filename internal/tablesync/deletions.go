@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/dirty"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -91,13 +92,14 @@ func (r *Run) eachDirtyKey(ctx context.Context, units []plugins.Manifest, visit 
 }
 
 // appendKey adds the key of a dirty row to a batch. A row whose key is NULL, or is itself the refused value, has no old version.
+// But a line of a file may only spell its key in a way that the reader refuses, as in another encoding.
 func (r *Run) appendKey(keys *plugins.Batch, columns []plugins.Column, row dirty.Row) error {
 	isUnread := row.Stage == dirty.StageRead
 	if isUnread && r.plan.KeyInSource == nil {
 		return errUnknownKey
 	}
 	if isUnread && slices.Contains(r.plan.KeyInSource, row.Column) {
-		return nil
+		return pick.If(row.Place != "" || row.Code == plugins.RowEncoding, errUnknownKey, nil)
 	}
 	values := row.Texts()
 	texts := make([]string, len(columns))

@@ -26,11 +26,13 @@ func TestSyncOfAFileDeletesNothingBesideALineWithoutAKey(t *testing.T) {
 		t.Helper()
 		file := rig.File(t, "t.csv", "n,id\n"+lines)
 		dbrig.Job{T: t, Home: t.TempDir()}.Weft(true, []string{"sync", file, target.URL(), "--key=id", "--setting=errorLimit.record=9",
-			"--reader", `column=[{"name":"n","type":"int"},{"name":"id","type":"int"}]`, "--reader", "header=true"}, want)
+			"--reader", `column=[{"name":"n","type":"int"},{"name":"id","type":"int"}]`, "--reader", "header=true", "--encoding=UTF-8"}, want)
 	}
 	sync("1,1\n2,2\n3,3\n4,4\n", "4 inserted")
 	sync("one,1\n2,2\n3,3\n", "1 deleted")
 	sync("1,1\n2\n", "cannot read the key of a dirty row")
+	sync("1,1\n2,2\n3,3 \xa0\n", "cannot read the key of a dirty row")
+	sync("1,1\n2,2\n3,#3\n", "cannot read the key of a dirty row")
 	target.Expect("SELECT id, n FROM t ORDER BY id", "1|1", "2|2", "3|3")
 	sync("1,1\n2,2\n", "1 deleted")
 }
