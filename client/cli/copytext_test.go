@@ -155,6 +155,16 @@ func TestExportedBytesAreNotTakenForText(t *testing.T) {
 }
 
 // The shell makes these arguments of "weft copy day*.csv --replace".
+func TestHintsNameTheEncodingOfEitherSide(t *testing.T) {
+	d := newDesk(t)
+	file := d.file("in.csv", "id,town,secret\n1,D\xfcren,a\n")
+	d.copy(file, d.table("t"), "--encoding=Windows-1252").want(t, 0)
+	d.command("diff", d.table("t"), file, "--encoding=Windows-1252").want(t, 0)
+	d.command("diff", file, file, "--encoding=Windows-1252").want(t, 2, "--target-reader encoding")
+	d.command("diff", file, file, "--encoding=Windows-1252", "--target-reader", "encoding=Windows-1252").want(t, 0)
+	d.copy(file, d.table("masked"), "--encoding=UTF-8", "--mask=secret").want(t, 3, "name its character set")
+}
+
 func TestForgottenTargetOverwritesNoSource(t *testing.T) {
 	d := newDesk(t, "CREATE TABLE a (id INTEGER, data BLOB)", "CREATE TABLE b (id INTEGER, data BLOB)", "INSERT INTO a VALUES (1, x'00ff')")
 	first := d.file("day1.csv", "id,name\n1,first\n")

@@ -133,15 +133,14 @@ func (b *Builder) setEscapeFormulas() error {
 // setFileFlags adds each setting of Files to those of the reader or the writer.
 func (b *Builder) setFileFlags() error {
 	s, t := b.From, b.To
-	paths, _ := s.Settings["path"].([]string)
-	readsText := s.Settings["infer"] == true && !slices.ContainsFunc(paths, fileurl.IsBinary)
+	readsText := isReadAsText(s)
 	for _, key := range slices.Sorted(maps.Keys(b.Files)) {
 		setting := key + "=" + b.Files[key]
 		isOfLines := key == "fieldDelimiter" || key == "encoding" || key == "header" && s.WorkbookPath() == ""
 		switch {
 		case key == "fieldDelimiter" && !readsText && b.Files[key] == "whitespace":
 			return apierror.Usage("--delimiter", "give the text that weft writes between the fields, such as ' '", "whitespace says how a text file is read, but the source is none")
-		case isOfLines && !readsText && slices.Contains([]string{"csv", "tsv", "json", "jsonl"}, t.Format):
+		case isOfLines && !readsText && (isReadAsText(t) || slices.Contains([]string{"csv", "tsv", "json", "jsonl"}, t.Format)):
 			b.Writer = append(slices.Clip(b.Writer), setting)
 		case s.Has(key):
 			b.Reader = append(slices.Clip(b.Reader), setting)
@@ -151,4 +150,10 @@ func (b *Builder) setFileFlags() error {
 		}
 	}
 	return nil
+}
+
+// isReadAsText reports whether a location is read, and has text files. The target of weft diff is read, too.
+func isReadAsText(l *location.Location) bool {
+	paths, _ := l.Settings["path"].([]string)
+	return l.Settings["infer"] == true && !slices.ContainsFunc(paths, fileurl.IsBinary)
 }

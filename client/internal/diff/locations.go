@@ -26,6 +26,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/plan/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/jobsetting"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/transform"
@@ -135,7 +136,8 @@ func (d *differ) setSettings() error {
 			return apierror.Usage("--setting", "weft diff takes timezone, sessionTimezone and maxRowBytes", "%s is a setting of runs", key)
 		}
 	}
-	return keyvalue.SetAll(b.To.Settings, d.TargetReader, jsonconfig.DescribePlugin(b.To.Provider).Reader, "--target-reader")
+	ofTarget := slices.Concat(b.Writer, d.TargetReader) // flags such as --encoding may be meant for the target
+	return keyvalue.SetAll(b.To.Settings, ofTarget, jsonconfig.DescribePlugin(b.To.Provider).Reader, "--target-reader")
 }
 
 // setPartition limits the target to the partitions that a copy with the same flag writes. A key without a value selects all.
@@ -275,9 +277,20 @@ func (d *differ) pairTables(ctx context.Context, t *openrun.Run, targetJob *job.
 		return p, err
 	}
 	if p.target, err = tableread.Describe(ctx, t.Op, targetJob); err != nil {
-		return p, fmt.Errorf("read the target: %w", err)
+		return p, fmt.Errorf("read the target: %w", remedy.Attach(forTargetReader(remedy.OfError(err)), err))
 	}
 	return p, nil
+}
+
+// forTargetReader spells the settings of a reader in a hint with --target-reader.
+func forTargetReader(hint plugins.Advice) plugins.Advice {
+	parts := hint.Parts()
+	for i, p := range parts {
+		if r := remedy.Remedy(p.Remedy); r.Is(remedy.Reader(r.Key, "")) {
+			parts[i] = plugins.AdvicePart{Text: "--target-reader " + remedy.ShellWord(strings.TrimSuffix(r.Key+"="+r.Value, "="))}
+		}
+	}
+	return plugins.NewAdvice(parts...)
 }
 
 // writerOfSameTable returns a writer of the table that a job reads. It has the settings that reader and writer share, which
