@@ -21,8 +21,9 @@ func newPlanCommand(e *env) *cobra.Command {
 	var flags jobFlags
 	var table string
 	cmd := &cobra.Command{
-		Use:   "plan JOB",
-		Short: "Show what a job would do, without running it",
+		Use:        "plan JOB",
+		SuggestFor: []string{"explain"},
+		Short:      "Show what a job would do, without running it",
 		Long: `Asks the source and the target, and shows what the job would do: splits with their
 SQL, columns with their types on both sides, the files that appear and those that are
 replaced, containers and memory, and the settings with secrets masked. It changes
