@@ -154,7 +154,8 @@ func icebergTable(t *testing.T, catalog *cluster.Iceberg, database, name string)
 
 func inHBase(t *testing.T, _ *site) schema {
 	hbase := server(t, "HBase", func(ctx context.Context) (*cluster.HBase, error) {
-		h, err := cluster.StartHBase(ctx, cluster.HBaseOptions{})
+		// With a login of Kerberos, weft gives that name to HBase, and not the name of the user who has started the server.
+		h, err := cluster.StartHBase(ctx, cluster.HBaseOptions{Site: map[string]string{"hbase.superuser": firstUser + "," + secondUser}})
 		if err != nil {
 			return nil, err
 		}
