@@ -82,9 +82,14 @@ func (f *file) columns(settings string) []plugins.Column {
 	return columns
 }
 
-// read returns the rows that a reader with these settings delivers as texts, joined by
-// "|", and the refused ones.
-func (f *file) read(settings string) (rows []string, refused []plugins.RowError) {
+// reader is an open reader with its columns.
+type reader struct {
+	plugins.Reader
+	columns []plugins.Column
+}
+
+// reader returns a reader with these settings, which the end of the test closes.
+func (f *file) reader(settings string) reader {
 	f.t.Helper()
 	set := setup()
 	set.Columns = f.columns(settings)
@@ -92,8 +97,20 @@ func (f *file) read(settings string) (rows []string, refused []plugins.RowError)
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	defer r.Close()
-	splits, err := r.(plugins.Splitter).Splits(context.Background(), 3)
+	f.t.Cleanup(func() { r.Close() })
+	return reader{r, set.Columns}
+}
+
+// read is readWith for a new reader with these settings.
+func (f *file) read(settings string) (rows []string, refused []plugins.RowError) {
+	f.t.Helper()
+	return f.readWith(f.reader(settings))
+}
+
+// readWith returns the rows that a reader delivers as texts, joined by "|", and the refused ones.
+func (f *file) readWith(r reader) (rows []string, refused []plugins.RowError) {
+	f.t.Helper()
+	splits, err := r.Reader.(plugins.Splitter).Splits(context.Background(), 3)
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -101,7 +118,7 @@ func (f *file) read(settings string) (rows []string, refused []plugins.RowError)
 		if err := r.Open(context.Background(), split, ""); err != nil {
 			f.t.Fatal(err)
 		}
-		for b := plugins.NewBatch(set.Columns); ; b.Reset(set.Columns) {
+		for b := plugins.NewBatch(r.columns); ; b.Reset(r.columns) {
 			if err := r.Read(context.Background(), b); err != nil {
 				break
 			}

@@ -2,6 +2,8 @@ package sqlite
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,6 +32,30 @@ func TestVacuumBehindThePlan(t *testing.T) {
 		if err := r.Close(); err != nil {
 			t.Error(err)
 		}
+	}
+}
+
+// A sync reads the rows of linked tables again in one view. Without the write-ahead log, a view would stall the writers.
+func TestViewNeedsAWriteAheadLogAndHidesLaterRows(t *testing.T) {
+	f := newFile(t, "CREATE TABLE users (id)", "CREATE TABLE orders (id)", "INSERT INTO users VALUES (1)", "INSERT INTO orders VALUES (1)")
+	users := f.reader(`{"table": "users"}`)
+	if _, err := users.Reader.(plugins.ViewOpener).OpenView(t.Context()); !errors.Is(err, errors.ErrUnsupported) {
+		t.Fatalf("a view without the write-ahead log: %v", err)
+	}
+	f.exec("PRAGMA journal_mode = wal")
+	users = f.reader(`{"table": "users"}`)
+	if _, err := users.Reader.(plugins.ViewOpener).OpenView(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	rows, _ := f.readWith(users)
+	f.exec("INSERT INTO users VALUES (2)", "INSERT INTO orders VALUES (2)")
+	orders := f.reader(`{"table": "orders"}`)
+	if err := orders.Reader.(plugins.SnapshotHeir).InheritSnapshot(users.Reader); err != nil {
+		t.Fatal(err)
+	}
+	later, _ := f.readWith(orders)
+	if got := append(rows, later...); !slices.Equal(got, []string{"1", "1"}) {
+		t.Errorf("the view has the users and orders %q", got)
 	}
 }
 
