@@ -154,7 +154,6 @@ func TestExportedBytesAreNotTakenForText(t *testing.T) {
 	d.has("SELECT group_concat(quote(data)) FROM b", "X'00FF',X'2061',X''")
 }
 
-// The shell makes these arguments of "weft copy day*.csv --replace".
 func TestHintsNameTheEncodingOfEitherSide(t *testing.T) {
 	d := newDesk(t)
 	file := d.file("in.csv", "id,town,secret\n1,D\xfcren,a\n")
@@ -165,6 +164,7 @@ func TestHintsNameTheEncodingOfEitherSide(t *testing.T) {
 	d.copy(file, d.table("masked"), "--encoding=UTF-8", "--mask=secret").want(t, 3, "name its character set")
 }
 
+// The shell makes these arguments of "weft copy day*.csv --replace".
 func TestForgottenTargetOverwritesNoSource(t *testing.T) {
 	d := newDesk(t, "CREATE TABLE a (id INTEGER, data BLOB)", "CREATE TABLE b (id INTEGER, data BLOB)", "INSERT INTO a VALUES (1, x'00ff')")
 	first := d.file("day1.csv", "id,name\n1,first\n")

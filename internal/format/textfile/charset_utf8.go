@@ -47,7 +47,7 @@ type utf8Watcher struct {
 
 func (w *utf8Watcher) Read(p []byte) (int, error) {
 	n, err := w.r.Read(p)
-	if w.isDone {
+	if w.isDone || !HasNonASCII(p[:n]) {
 		return n, err
 	}
 	var valid []byte
@@ -59,9 +59,10 @@ func (w *utf8Watcher) Read(p []byte) (int, error) {
 			valid = append(valid, line...)
 		}
 	}
-	if w.isDone = w.inUTF8 > w.inOther && w.text.Charset.IsRefutedBy(valid); !w.isDone {
+	if w.inUTF8 <= w.inOther || !w.text.Charset.IsRefutedBy(valid) {
 		return n, err
 	}
+	w.isDone = true
 	if refusal := w.text.OnUTF8(w.problem()); refusal != nil {
 		return 0, refusal
 	}
