@@ -57,6 +57,14 @@ func TestUTF8IsNotReadInAnotherEncoding(t *testing.T) {
 	tableCase{"no inference", "", chinese, refused}.check(t, map[string]string{"f": "1,北京\n"})
 }
 
+func TestISO2022JPNeedsItsEncoding(t *testing.T) {
+	const text = "id,s\n1,\x1b$B;3ED\x1b(B\n"
+	inferAll(t, "f.csv", []tableCase{
+		{"without it", text, "", "error: *is not in UTF-8"},
+		{"with it", text, `,"encoding":"ISO-2022-JP"`, "id bigint|s string\n1|山田"},
+	})
+}
+
 func TestJobOfDataXIsOnlyWarned(t *testing.T) {
 	c := NewConfig(false)
 	c.Path, c.Encoding, c.Header = []string{write(t, map[string]string{"a": "1,北京\n2,北京\n"})}, "GBK", true

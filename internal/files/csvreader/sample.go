@@ -200,6 +200,14 @@ func (s *sampler) findEncoding(ctx context.Context, c *Config) error {
 				marked = cmp.Or(marked, fmt.Sprintf("%s is in %s", text.Name, text.Charset))
 				return true, nil
 			}
+			head, err := text.Peek(headBytes / 16)
+			if err != nil {
+				return false, err
+			}
+			if bytes.Contains(head, []byte("\x1b$B")) { // ISO-2022-JP has only bytes of ASCII, and begins its letters in this way
+				inOther = cmp.Or(inOther, text.Name)
+				return true, nil
+			}
 			lines, size, err := foreignLines(text, left)
 			switch left -= size; {
 			case len(lines) == 0:
