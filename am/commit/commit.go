@@ -28,6 +28,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -57,8 +58,6 @@ type Ledger interface {
 	Admit(ctx context.Context, c *checkpoint.Commit, isStored bool) (isDone bool, _ error)
 	// Confirm precedes a second try of an operation. It fails if another run has ended the load during the outage.
 	Confirm(context.Context) error
-	// MovePosition calls move, perhaps several times, and shows the new position to other machines.
-	MovePosition(ctx context.Context, move func(context.Context) error) error
 }
 
 // noLedger admits each commit.
@@ -66,9 +65,6 @@ type noLedger struct{}
 
 func (noLedger) Admit(context.Context, *checkpoint.Commit, bool) (bool, error) { return false, nil }
 func (noLedger) Confirm(context.Context) error                                 { return nil }
-func (noLedger) MovePosition(ctx context.Context, move func(context.Context) error) error {
-	return move(ctx)
-}
 
 // Options say what to commit.
 type Options struct {
@@ -80,13 +76,12 @@ type Options struct {
 	Ledger Ledger
 	// InTarget is zero unless the target keeps the position of the job.
 	InTarget TargetPosition
-	// Root stores the positions, and Folder the commit plan.
-	Root   checkpoint.Root
-	Folder checkpoint.Folder
+	// Position is that of the run, and Folder stores the commit plan.
+	Position increment.PlannedPosition
+	Folder   checkpoint.Folder
 	// Journal belongs to the current generation.
 	Journal Journal
-	// Job is the job's name, Plan the run's plan.
-	Job  string
+	// Plan is that of the run.
 	Plan *job.Plan
 	// Units are all accepted units in any order. Run passes over them several times.
 	Units iter.Seq[plugins.Manifest]
@@ -130,7 +125,8 @@ func Run(ctx context.Context, o Options) ([]string, error) {
 	if err := o.Window(); err != nil {
 		return nil, fmt.Errorf("commit: %w", err)
 	}
-	if err := o.Ledger.MovePosition(ctx, func(ctx context.Context) error { return advancePosition(ctx, o, c) }); err != nil {
+	err = retry.Insist(ctx, o.Log, planDeadline, "move the position", func(ctx context.Context) error { return advancePosition(ctx, o, c) })
+	if err != nil {
 		return nil, fmt.Errorf("commit: %w", err)
 	}
 	err = storePosition(ctx, o, c, func(ctx context.Context, p TargetPosition) error { return p.Appends.Begin(ctx, c.Ops, p.Position) })
@@ -161,7 +157,7 @@ func Run(ctx context.Context, o Options) ([]string, error) {
 			return outputs, err
 		}
 	}
-	return outputs, storePosition(ctx, o, c, func(ctx context.Context, p TargetPosition) error { return p.Appends.Finish(ctx, p.Position, p.File) })
+	return outputs, storePosition(ctx, o, c, func(ctx context.Context, p TargetPosition) error { return p.finish(ctx) })
 }
 
 // outputsOf names what a commit makes visible, each output once.
@@ -198,17 +194,14 @@ func advancePosition(ctx context.Context, o Options, c *checkpoint.Commit) error
 		if done.Partitions != nil {
 			done.Removal.Extent = plugins.RemovesPartitions
 		}
-		return o.Root.Record(ctx, o.Job, o.Plan, done)
+		return o.Position.Record(ctx, o.Plan, done)
 	}
-	err := o.Root.Overtaken(ctx, o.Job, o.Plan)
+	err := o.Position.MoveTo(ctx, c.Location)
 	if errors.Is(err, checkpoint.ErrOvertaken) {
 		o.Log.Warn("the position of the job stays", "err", err)
 		return nil
 	}
-	if err != nil {
-		return err
-	}
-	return o.Root.SetPosition(ctx, o.Job, o.Plan.SourceKey, checkpoint.Position{Location: c.Location, Run: o.Plan.Run, Stream: o.Plan.Stream})
+	return err
 }
 
 // replacedPartitions returns the partitions that the run overwrites because they get rows.
@@ -257,7 +250,7 @@ func plan(ctx context.Context, o Options) (*checkpoint.Commit, error) {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return c, err
 	}
-	if err := o.Root.Overtaken(ctx, o.Job, o.Plan); err != nil {
+	if err := retry.Insist(ctx, o.Log, planDeadline, "read the position", o.Position.Overtaken); err != nil {
 		return nil, err
 	}
 	if err := refuseProtected(o); err != nil {

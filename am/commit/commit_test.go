@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/fsys/faulty"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
+	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -109,8 +110,9 @@ func newRun(t *testing.T) *run {
 func (r *run) master(generation int64, faults ...faulty.Rule) (Options, *journal) {
 	root := checkpoint.Root{FS: faulty.Wrap(r.store.Client(), faults...), Dir: "/weft"}
 	j := &journal{generation: generation, folder: root.Run("r1")}
-	return Options{Committer: r.target, Root: root, Folder: root.Run("r1"), Journal: j, Job: "orders",
-		Plan: &job.Plan{Run: "r1", Until: "u9"}, Units: slices.Values([]plugins.Manifest{unit("a", 3, 5), unit("b", 4, 6)}),
+	plan := &job.Plan{Run: "r1", Until: "u9"}
+	return Options{Committer: r.target, Position: increment.PlannedPosition{Spec: &job.Spec{Name: "orders"}, Root: root, Plan: plan},
+		Folder: root.Run("r1"), Journal: j, Plan: plan, Units: slices.Values([]plugins.Manifest{unit("a", 3, 5), unit("b", 4, 6)}),
 		Window: func() error { return nil }, Log: slog.New(slog.DiscardHandler)}, j
 }
 
@@ -126,7 +128,7 @@ func (r *run) complete(t *testing.T) {
 	if n := len(r.target.shown); n < 3 || !slices.Equal(r.target.shown[n-3:], []string{"a", "b", "clean"}) {
 		t.Errorf("applied %q, want a, b and clean at last", r.target.shown)
 	}
-	p, err := checkpoint.Root{FS: r.store, Dir: "/weft"}.Position(t.Context(), "orders", "")
+	p, err := checkpoint.Root{FS: r.store, Dir: "/weft"}.StreamPosition(t.Context(), "orders", "", nil)
 	if want := (checkpoint.Position{Location: "u9", Run: "r1"}); err != nil || !reflect.DeepEqual(p, want) {
 		t.Errorf("position %+v, %v; want %+v", p, err, want)
 	}
@@ -160,7 +162,7 @@ func TestCommit(t *testing.T) {
 func TestCrashAnywhereIsRolledForward(t *testing.T) {
 	golden := newRun(t)
 	o, _ := golden.master(1)
-	counting := o.Root.FS.(*faulty.FS)
+	counting := o.Position.Root.FS.(*faulty.FS)
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
@@ -307,12 +309,12 @@ func TestPositionIsSetBeforeTheFirstOperation(t *testing.T) {
 	if _, err := Run(t.Context(), o); !errors.Is(err, errUnsure) {
 		t.Fatalf("error %v, want the target's", err)
 	}
-	p, err := o.Root.Position(t.Context(), o.Job, o.Plan.SourceKey)
+	p, err := o.Position.Root.StreamPosition(t.Context(), "orders", o.Plan.SourceKey, nil)
 	if want := (checkpoint.Position{Location: "u9", Run: "r1"}); err != nil || !reflect.DeepEqual(p, want) {
 		t.Errorf("position %+v, %v; want %+v", p, err, want)
 	}
 	later := checkpoint.Position{Location: "u12", Run: "r2"}
-	if err := o.Root.SetPosition(t.Context(), o.Job, o.Plan.SourceKey, later); err != nil {
+	if err := o.Position.Root.SetPosition(t.Context(), "orders", o.Plan.SourceKey, later); err != nil {
 		t.Fatal(err)
 	}
 	r.target.after = nil
@@ -320,7 +322,7 @@ func TestPositionIsSetBeforeTheFirstOperation(t *testing.T) {
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	if p, err := o.Root.Position(t.Context(), o.Job, o.Plan.SourceKey); err != nil || !reflect.DeepEqual(p, later) {
+	if p, err := o.Position.Root.StreamPosition(t.Context(), "orders", o.Plan.SourceKey, nil); err != nil || !reflect.DeepEqual(p, later) {
 		t.Errorf("position %+v, %v; want that of the later run", p, err)
 	}
 }
@@ -330,7 +332,7 @@ func TestPositionIsSetBeforeTheFirstOperation(t *testing.T) {
 func TestOvertakenRunIsNotCommitted(t *testing.T) {
 	r := newRun(t)
 	o, _ := r.master(1)
-	if err := o.Root.SetPosition(t.Context(), o.Job, o.Plan.SourceKey, checkpoint.Position{Location: "u12", Run: "r2"}); err != nil {
+	if err := o.Position.Root.SetPosition(t.Context(), "orders", o.Plan.SourceKey, checkpoint.Position{Location: "u12", Run: "r2"}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Run(t.Context(), o); err == nil || !strings.Contains(err.Error(), "run r2 has moved") {
@@ -445,7 +447,7 @@ func TestTargetWithoutCommit(t *testing.T) {
 	if outputs, err := Run(t.Context(), o); err != nil || len(outputs) != 0 {
 		t.Errorf("outputs %q, %v; want none", outputs, err)
 	}
-	if p, err := o.Root.Position(t.Context(), "orders", o.Plan.SourceKey); err != nil || p.Location != "u9" {
+	if p, err := o.Position.Root.StreamPosition(t.Context(), "orders", o.Plan.SourceKey, nil); err != nil || p.Location != "u9" {
 		t.Errorf("position %+v, %v; want u9", p, err)
 	}
 	o, _ = r.master(2)
@@ -459,14 +461,14 @@ func TestTargetWithoutCommit(t *testing.T) {
 func TestNothingToCommit(t *testing.T) {
 	r := newRun(t)
 	o, j := r.master(1)
-	o.Committer, o.Plan = nil, &job.Plan{Run: "r1"}
+	o.Committer, o.Plan.Until = nil, ""
 	if outputs, err := Run(t.Context(), o); err != nil || len(outputs) != 0 {
 		t.Errorf("outputs %q, %v; want none", outputs, err)
 	}
 	if _, err := o.Folder.Commit(t.Context()); !errors.Is(err, fs.ErrNotExist) || len(j.records) != 0 {
 		t.Errorf("commit.json: %v, journalled %+v; want neither", err, j.records)
 	}
-	if p, err := o.Root.Position(t.Context(), "orders", o.Plan.SourceKey); err != nil || !reflect.DeepEqual(p, checkpoint.Position{}) {
+	if p, err := o.Position.Root.StreamPosition(t.Context(), "orders", o.Plan.SourceKey, nil); err != nil || !reflect.DeepEqual(p, checkpoint.Position{}) {
 		t.Errorf("position %+v, %v; want none", p, err)
 	}
 }

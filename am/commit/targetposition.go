@@ -13,7 +13,8 @@ type TargetPosition struct {
 	// Appends is nil if the run keeps none.
 	Appends  *tablesync.Appends
 	Position checkpoint.TargetPosition
-	File     checkpoint.StoredPositionFile
+	// Note stores what the record has accepted.
+	Note func(context.Context, checkpoint.StoredPosition) error
 }
 
 // storePosition runs a step that writes the position to the target. A run without rows leaves the record as it is.
@@ -24,4 +25,13 @@ func storePosition(ctx context.Context, o Options, c *checkpoint.Commit, step fu
 	return retry.Insist(ctx, o.Log, applyDeadline, "store the position in the target", func(ctx context.Context) error {
 		return step(ctx, o.InTarget)
 	})
+}
+
+// finish is the last step of a commit.
+func (p TargetPosition) finish(ctx context.Context) error {
+	accepted, err := p.Appends.Finish(ctx, p.Position)
+	if accepted == nil {
+		return err
+	}
+	return p.Note(ctx, *accepted)
 }

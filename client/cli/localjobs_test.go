@@ -207,13 +207,14 @@ func TestOldPositionSurvivesAnotherCondition(t *testing.T) {
 	}
 	run("5").want(t, 0, " 2 read")
 	// Reduce the state to what weft 0.1.0 stores.
-	files, err := filepath.Glob(filepath.Join(l.dir, "state/jobs/*/*/position.json"))
+	files, err := filepath.Glob(filepath.Join(l.dir, "state/jobs/*/*/streams/*/position.json"))
 	if err != nil || len(files) != 1 {
 		t.Fatal(files, err)
 	}
 	head, _, _ := strings.Cut(readText(t, files[0]), `"stream"`)
-	write(t, files[0], strings.TrimRight(head, ", \n")+"}")
-	if err := os.RemoveAll(filepath.Join(filepath.Dir(files[0]), "streams")); err != nil {
+	streams := filepath.Dir(filepath.Dir(files[0]))
+	write(t, filepath.Join(filepath.Dir(streams), "position.json"), strings.TrimRight(head, ", \n")+"}")
+	if err := os.RemoveAll(streams); err != nil {
 		t.Fatal(err)
 	}
 	run("6").want(t, 0, " 1 read")

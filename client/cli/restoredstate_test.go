@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -49,6 +50,29 @@ func (j *dailyJob) backUpTarget() (restore func()) {
 		restoring += "DELETE FROM " + table + "; INSERT INTO " + table + " SELECT * FROM saved" + table + ";"
 	}
 	return func() { j.exec(restoring) }
+}
+
+// positionFile returns the file of the job's only position in the state folder.
+func (j *dailyJob) positionFile() string {
+	j.t.Helper()
+	files, err := filepath.Glob(j.dir + "/.weft/jobs/*/*/streams/*/position.json")
+	if err != nil || len(files) != 1 {
+		j.t.Fatal(files, err)
+	}
+	return files[0]
+}
+
+func (j *dailyJob) editPosition(edit func(fields map[string]any)) {
+	var fields map[string]any
+	if err := json.Unmarshal([]byte(readText(j.t, j.positionFile())), &fields); err != nil {
+		j.t.Fatal(err)
+	}
+	edit(fields)
+	text, err := json.Marshal(fields)
+	if err != nil {
+		j.t.Fatal(err)
+	}
+	write(j.t, j.positionFile(), string(text))
 }
 
 // night adds a row for a day, and runs the job.
@@ -180,10 +204,8 @@ func TestPositionInTheTarget(t *testing.T) {
 		j.night(1).want(t, 0)
 		j.exec("DROP TABLE _weft_synced")
 		j.runDay(1).want(t, errcode.ExitUsage, restoredTarget, "--at VALUE")
-		notes, err := filepath.Glob(j.dir + "/.weft/jobs/*/*/streams/*/target.json")
-		if err != nil || len(notes) != 1 || os.Remove(notes[0]) != nil {
-			t.Fatal(notes, err)
-		}
+		j.loseLedger()
+		j.editPosition(func(fields map[string]any) { delete(fields, "accepted") })
 		j.night(1).want(t, 0, " 1 read")
 	})
 	t.Run("a commit that has stopped", func(t *testing.T) {

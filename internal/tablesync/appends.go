@@ -15,17 +15,17 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// An incremental job and a history continue from a position in the state folder. The record has that position too. A
-// commit takes these steps, so that a kill between any two leaves nothing that looks like a restore:
+// The record of a target lies with its rows. It names the last run that each incremental job or history has added there. A commit
+// takes these steps, so that a kill between any two leaves nothing that looks like a restore:
 //
-//	the state folder learns of the run
-//	the record gets the position, as unfinished     unless the target commits the record with the rows
+//	the position learns of the run
+//	the record gets the run, as unfinished        unless the target commits the record with the rows
 //	the rows become visible
-//	the record gets the position
-//	the state folder notes that the target has it   checkpoint.StoredPosition
+//	the record gets the run
+//	the position notes that the target has it     checkpoint.StoredPosition
 //
-// So a position that the state folder does not know shows a lost or restored state folder. A position that is older than
-// the noted one shows a restored target.
+// So a run that the position does not know shows a lost or restored ledger. A record that is older than the noted one shows a
+// restored target.
 
 // maxAppends limits the positions in a record. A job whose condition selects one day adds one each day.
 const maxAppends = 100
@@ -77,7 +77,7 @@ func (a *Appends) tolerate(err error) error {
 	if err == nil || plugins.ClassOf(err) == plugins.Transient || errors.Is(err, upgrade.ErrNewerRecord) {
 		return err
 	}
-	a.log.Info("the position is only in the state folder, because the record of the target cannot be used", "why", err)
+	a.log.Info("a restore would not be noticed, because the record of the target cannot be used", "why", err)
 	return nil
 }
 
@@ -90,14 +90,11 @@ type AppendsFound struct {
 	Lost *checkpoint.TargetPosition
 }
 
-// Find looks for the position with the key of own. It finds nothing if the record cannot be read.
-func (a *Appends) Find(ctx context.Context, own checkpoint.TargetPosition, file checkpoint.StoredPositionFile) (found AppendsFound, _ error) {
+// Find looks for the position with the key of own. It finds nothing if the record cannot be read. stored may be nil. The caller
+// must have read it before this call, because a commit writes it last.
+func (a *Appends) Find(ctx context.Context, own checkpoint.TargetPosition, stored *checkpoint.StoredPosition) (found AppendsFound, _ error) {
 	if a == nil {
 		return found, nil
-	}
-	stored, err := file.Read(ctx) // first, because a commit writes it last
-	if err != nil {
-		return found, err
 	}
 	now, err := a.target.load(ctx)
 	if err != nil {
@@ -211,18 +208,15 @@ func (a *Appends) Begin(ctx context.Context, ops []plugins.Op, p checkpoint.Targ
 	}))
 }
 
-// Finish follows Run.Finish. It may be repeated.
-func (a *Appends) Finish(ctx context.Context, p checkpoint.TargetPosition, file checkpoint.StoredPositionFile) error {
-	if a == nil {
-		return nil
-	}
+// Finish follows Run.Finish. It may be repeated. It returns nil unless the record has accepted the position.
+func (a *Appends) Finish(ctx context.Context, p checkpoint.TargetPosition) (*checkpoint.StoredPosition, error) {
 	var accepted *checkpoint.TargetPosition
 	err := a.target.update(ctx, func(now *loadedRecord) error {
 		accepted = now.put(p)
 		return nil
 	})
 	if err != nil || accepted == nil {
-		return a.tolerate(err)
+		return nil, a.tolerate(err)
 	}
-	return file.Write(ctx, checkpoint.StoredPosition{TargetPosition: *accepted, Target: a.place})
+	return &checkpoint.StoredPosition{TargetPosition: *accepted, Target: a.place}, nil
 }

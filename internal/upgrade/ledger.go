@@ -64,3 +64,15 @@ func MoveLedgerTexts(ctx context.Context, files fsys.FS, dir string, texts []str
 	}
 	return nil
 }
+
+// SourceAddress says where a ledger without an index of positions has those of the runs that have read some servers. Up to
+// weft 0.9.0, each job had a list of them.
+type SourceAddress struct {
+	Servers   [][]string `json:"servers"`
+	ServerIDs []string   `json:"server_ids"`
+	// FirstServers give the name of the text with the positions.
+	FirstServers [][]string `json:"first_servers"`
+}
+
+// SourceAddressesOf returns the name of that list, for the digest of a job without its servers.
+func SourceAddressesOf(digest string) string { return "addresses-" + digest }

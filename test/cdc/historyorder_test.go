@@ -15,6 +15,7 @@ func TestTruncateOfARestartedHistoryArrivesBeforeItsCopy(t *testing.T) {
 			target.Exec("ALTER TABLE t ADD arrival serial")
 			for _, channels := range []string{"1", "4"} {
 				last := target.Rows("SELECT max(arrival) FROM t")[0]
+				target.Exec(loseLedger)
 				withoutState := dbrig.NewUser(t, nil).HistoryOf(source.URL()+from, target.URL(), flag)
 				withoutState(0, "has a gap", "--on-gap=restart", "--setting=speed.channel="+channels)
 				target.Expect("SELECT _op FROM t WHERE arrival > "+last+" ORDER BY arrival LIMIT 2", "truncate", "copy")

@@ -24,6 +24,30 @@ func backUpHome(u dbrig.User) (restore func()) {
 	}
 }
 
+const loseLedger = "DELETE FROM _weft_checkpoint WHERE split = -2"
+
+func TestHistoryContinuesOnAnyMachine(t *testing.T) {
+	eachLog(t, func(t *testing.T, source *dbrig.Database, u dbrig.User) {
+		target := dbrig.NewSQLite(t)
+		source.Exec(dbrig.NumberedTable, "INSERT INTO t VALUES (1, 1)")
+		night := func(on dbrig.User, want string) { on.HistoryOf(source.URL(), target.URL())(0, want) }
+		night(u, "SUCCEEDED")
+		// The position stays in the ledger of t, although the new table comes first.
+		source.Exec("UPDATE t SET n = 2", "CREATE TABLE a (id integer PRIMARY KEY)")
+		night(dbrig.NewUser(t, nil), "1 change")
+		source.Exec("UPDATE t SET n = 3")
+		night(u, "1 change")
+
+		files, err := filepath.Glob(u.Home + "/.weft/jobs/*/*/log.json")
+		if err != nil || len(files) != 1 || os.Truncate(files[0], 0) != nil {
+			t.Fatal(files, err)
+		}
+		source.Exec("UPDATE t SET n = 4")
+		night(u, "1 change")
+		target.Expect("SELECT _op, n FROM t ORDER BY _seq", "copy|1", "update|2", "update|3", "update|4")
+	})
+}
+
 func TestHistoryNoticesRestores(t *testing.T) {
 	eachLog(t, func(t *testing.T, source *dbrig.Database, u dbrig.User) {
 		target := dbrig.NewSQLite(t)
@@ -36,6 +60,9 @@ func TestHistoryNoticesRestores(t *testing.T) {
 		restoreState := backUpHome(u)
 		change()
 		restoreState()
+		run(0, "0 changes")
+		restoreState()
+		target.Exec(loseLedger)
 		run(2, "the state folder does not know")
 		run(2, "--on-gap restart")
 		run(0, "has a gap", "--on-gap=restart")

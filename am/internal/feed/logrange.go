@@ -79,7 +79,9 @@ func (f *Feed) openHistory(ctx context.Context, history *loghistory.History) err
 	if err := f.loadRange(ctx, history); err != nil {
 		return err
 	}
-	return history.Claim(ctx, f.logRange)
+	return retry.Insist(ctx, f.o.Log, step.PrepareDeadline, "store the position of the history", func(ctx context.Context) error {
+		return history.Claim(ctx, f.logRange)
+	})
 }
 
 func (f *Feed) loadRange(ctx context.Context, c consumer) (err error) {

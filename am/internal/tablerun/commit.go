@@ -59,14 +59,12 @@ func (r *Run) commitUnits(ctx context.Context) error {
 	if err := r.admitWithoutEntry(ctx, ledger.AtCommit); err != nil {
 		return err
 	}
-	if err := r.fetchPosition(ctx); err != nil {
-		return err
-	}
+
 	var changes *plugins.Changes
 	var ops []plugins.Op
 	confirmed := increment.ConfirmKnownRows(ctx, r.positionOptions(), r.plan)
-	outputs, err := commit.Run(ctx, commit.Options{Committer: target, Root: r.Root, Folder: r.Folder,
-		Journal: r.journal.Journal, Job: r.Spec.Name, Plan: confirmed, Units: r.journal.EachUnit(), Unreadable: r.unreadable,
+	outputs, err := commit.Run(ctx, commit.Options{Committer: target, Position: r.position(), Folder: r.Folder,
+		Journal: r.journal.Journal, Plan: confirmed, Units: r.journal.EachUnit(), Unreadable: r.unreadable,
 		Rereads: r.Spec.Setting.Verify == job.VerifyChecksum, Window: func() error { return r.o.Host.ConfirmCurrent(ctx) }, Log: r.Log,
 		Sync: r.syncRun, Ledger: entry, InTarget: inTarget,
 		BeforeChanges: func(ctx context.Context, op plugins.Op) error {

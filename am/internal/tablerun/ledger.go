@@ -116,6 +116,7 @@ func (r *Run) consultLedger(ctx context.Context, state *checkpoint.State) error 
 	}
 	l.target.AskForReceipt(&l.request.Load)
 	l.target.HasRunSucceeded = r.o.HasRunSucceeded
+	l.target.IsOvertaken = increment.IsOvertakenIn(l.target)
 	l.target.HasVersions = func(ctx context.Context) (bool, error) {
 		return plan.HasVersions(ctx, plan.Options{Spec: r.Spec, Registry: r.Registry, Run: r.ID, Log: r.Log}, r.plan)
 	}
@@ -365,11 +366,6 @@ func (l *load) Confirm(ctx context.Context) error {
 	return l.target.ChangeOwn(ctx, func(*ledger.Load) {})
 }
 
-// MovePosition implements commit.Ledger.
-func (l *load) MovePosition(ctx context.Context, move func(context.Context) error) error {
-	return l.insist(ctx, func(ctx context.Context) error { return increment.MoveInLedger(ctx, l.target, move) })
-}
-
 // removeReplacedRows removes the old rows of the changed files of an inbox. l may be nil.
 func (l *load) removeReplacedRows(ctx context.Context) error {
 	if l == nil {
@@ -384,10 +380,7 @@ func (l *load) finish(ctx context.Context) error {
 		return nil
 	}
 	faultpoint.At("finish.load.before")
-	// The position now has the note that the record of the target has accepted it.
-	if err := l.MovePosition(ctx, func(context.Context) error { return nil }); err != nil {
-		return err
-	}
+
 	files, err := l.packFiles()
 	if err != nil {
 		return err

@@ -77,14 +77,14 @@ func (r *Run) claimRows(ctx context.Context) error {
 		if err := r.holdPosition(ctx, r.plan.SourceKey, r.plan.Stream); err != nil {
 			return err
 		}
-		if err := r.fetchPosition(ctx); err != nil {
-			return err
-		}
-		if err := increment.Resume(ctx, r.positionOptions(), r.plan); err != nil {
+		err := retry.Insist(ctx, r.Log, step.PrepareDeadline, "read the position", func(ctx context.Context) error {
+			return increment.Resume(ctx, r.positionOptions(), r.plan)
+		})
+		if err != nil {
 			return err
 		}
 	}
-	return r.Root.Overtaken(ctx, r.Spec.Name, r.plan)
+	return r.refuseOvertaken(ctx)
 }
 
 // announceIncrement lets the next start of the job continue this run, if it stops with some of its rows visible.
@@ -98,23 +98,18 @@ func (r *Run) announceIncrement(ctx context.Context) error {
 	return r.Root.AddBegunRun(ctx, r.Spec.Name, r.plan)
 }
 
-// fetchPosition learns from the ledger whether a run with another state folder has moved the position.
-func (r *Run) fetchPosition(ctx context.Context) error {
-	if r.load == nil || r.plan.SourceKey == "" {
-		return nil
+// position returns the position of the plan. It is in the ledger if the run has an entry there.
+func (r *Run) position() increment.PlannedPosition {
+	p := increment.PlannedPosition{Spec: r.Spec, Root: r.Root, Plan: r.plan}
+	if r.load != nil {
+		p.Ledger = r.load.target
 	}
-	return r.load.insist(ctx, func(ctx context.Context) error { return increment.Fetch(ctx, r.load.target) })
+	return p
 }
 
 // refuseOvertaken fails if a run on any machine has moved the position since this run was planned.
 func (r *Run) refuseOvertaken(ctx context.Context) error {
-	if r.load == nil {
-		return nil
-	}
-	if err := r.fetchPosition(ctx); err != nil {
-		return err
-	}
-	return r.Root.Overtaken(ctx, r.Spec.Name, r.plan)
+	return retry.Insist(ctx, r.Log, step.PrepareDeadline, "read the position", r.position().Overtaken)
 }
 
 // holdPosition makes this run the only one that reads a stream, until Close.

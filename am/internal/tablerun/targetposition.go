@@ -15,9 +15,10 @@ import (
 func (r *Run) targetPosition(ctx context.Context) (p commit.TargetPosition, _ error) {
 	switch {
 	case r.plan.Increment != nil:
-		p.Position, p.File = increment.TargetPosition(r.Spec, r.Root, r.plan)
+		p.Position, p.Note = increment.TargetPosition(r.Spec, r.plan), r.position().Accept
 	case r.plan.History != nil:
-		p.Position, p.File = loghistory.TargetPosition(r.Spec, r.Registry, r.Root, r.plan, r.o.Range)
+		position, file := loghistory.TargetPosition(r.Spec, r.Registry, r.Root, r.plan, r.o.Range)
+		p.Position, p.Note = position, file.Write
 	default:
 		return p, nil
 	}

@@ -69,7 +69,7 @@ func positionsOfJob(ctx context.Context, root checkpoint.Root, name string) ([]P
 			s := p.Stream
 			rows = append(rows, Position{name, s.ID, p.Location, p.Run, s.SourceKey, s.Source.Condition, s.Target.Name + s.Target.Partition, p.Table})
 		}
-		return rows, err
+		return rows, checkpoint.IgnoreDamage(err) // the next run of the job replaces that file
 	}
 	own, err := rowsIn(ctx, root)
 	if err != nil {

@@ -43,10 +43,10 @@ func (n *NewStart) refuseWrongRows(ctx context.Context, plan *job.Plan, changed 
 	}
 	if plan.Until != "" && !changed {
 		positions, err := n.root.Of(n.open).Positions(ctx, n.open.Name, plan.SourceKey)
-		if err != nil {
+		if checkpoint.IgnoreDamage(err) != nil {
 			return err
 		}
-		if len(positions) > 0 { // the run reads only the rows that have come since
+		if len(positions) > 0 || err != nil { // the run reads only the rows that have come since
 			return n.refuseDeletedIncrement(ctx, positions)
 		}
 	}

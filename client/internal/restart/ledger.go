@@ -81,19 +81,20 @@ func (c retryCheck) inspect(ctx context.Context, t *openrun.Run) (found planStat
 	}
 	found.hasCommit = progress.Committing
 	isIncremental := plan.Until != "" && !t.Spec.OnlySyncs()
-	isElsewhere := false // another state folder has continued the load
+	position := increment.PlannedPosition{Spec: t.Spec, Root: t.Folder.Root(), Plan: plan}
+	hasAsked := false
 	err := t.WithLedger(ctx, plan, func(ctx context.Context, target *jobledger.Target) error {
-		if isIncremental {
-			if err := increment.Fetch(ctx, target); err != nil {
-				return err
-			}
-		}
+		target.IsOvertaken, position.Ledger = increment.IsOvertakenIn(target), target
 		request, v, err := c.decide(ctx, t, target, progress)
 		found.isOutdated = v.Action == ledger.ReadAgain
-		isElsewhere = v.Action == ledger.Replan
+		isElsewhere := v.Action == ledger.Replan // another state folder has continued the load
 		isHopeless := v.Action == ledger.Refuse && v.Reason == ledger.Overwritten
 		if err == nil && (isHopeless || found.isOutdated && c.isResume) {
 			found.refusal = fmt.Errorf("resume %s: %w", job.WithoutTableRuns(t.ID), jobledger.Refusal(request, v))
+		}
+		hasAsked = err == nil
+		if hasAsked && isIncremental && !isElsewhere && !found.isOutdated {
+			found.isOutdated = isOvertaken(ctx, position, progress)
 		}
 		return err
 	})
@@ -103,16 +104,20 @@ func (c retryCheck) inspect(ctx context.Context, t *openrun.Run) (found planStat
 			found.refusal = err
 		}
 	}
-	if !isIncremental || isElsewhere || found.isOutdated {
-		return found
-	}
-	root := t.Folder.Root().Of(t.Spec)
-	if progress.Committing {
-		found.isOutdated, _ = root.IsOvertakenBeforeItsMove(ctx, t.Spec.Name, plan) // the run reports a damaged position
-	} else {
-		found.isOutdated = errors.Is(root.Overtaken(ctx, t.Spec.Name, plan), checkpoint.ErrOvertaken)
+	if isIncremental && !hasAsked {
+		position.Ledger = nil
+		found.isOutdated = isOvertaken(ctx, position, progress)
 	}
 	return found
+}
+
+// isOvertaken reports whether a later run has moved the rows of an unfinished one. The run reports a damaged position.
+func isOvertaken(ctx context.Context, position increment.PlannedPosition, progress openrun.Progress) bool {
+	if progress.Committing {
+		isOvertaken, _ := position.IsOvertakenBeforeItsMove(ctx) // see above
+		return isOvertaken
+	}
+	return errors.Is(position.Overtaken(ctx), checkpoint.ErrOvertaken)
 }
 
 // decide asks what the next master of the run would be told.

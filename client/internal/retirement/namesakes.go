@@ -93,7 +93,6 @@ func (r *retirement) ownPositions(ctx context.Context, at operation.Place, root 
 	var next []position.History
 	if slices.ContainsFunc(positions, func(p checkpoint.Position) bool { return !hasMoved(r.runs, p) && !hasMoved(r.others, p) }) {
 		next = r.nextPositions(ctx, at)
-		positions, err = allPositions(ctx, root, r.report.Job) // the search may have copied a position from the target
 	}
 	if err != nil {
 		return nil, false, err
@@ -125,7 +124,7 @@ func allPositions(ctx context.Context, root checkpoint.Root, name string) (all [
 	}
 	for _, root.Table = range append([]string{""}, tables...) {
 		positions, err := root.AllPositions(ctx, name)
-		if err != nil {
+		if checkpoint.IgnoreDamage(err) != nil {
 			return nil, err
 		}
 		all = append(all, positions...)

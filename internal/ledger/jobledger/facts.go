@@ -148,10 +148,10 @@ func (t *Target) answer(ctx context.Context, kind ledger.QuestionKind, about *le
 		return t.Spec.SourceComparer(t.Registry, t.Run, nil, t.Log).Overlap(ctx, about.Selection) == plugins.LikelyOverlap, nil
 	case ledger.IsOvertaken:
 		saved, err := ReadSaved(about.Saved)
-		if err != nil || saved.Plan == nil || !SharesPositions(t.Spec) {
+		if err != nil || saved.Plan == nil || !SharesPositions(t.Spec) || t.IsOvertaken == nil {
 			return false, err
 		}
-		return t.Root.Of(t.Spec).IsOvertakenBeforeItsMove(ctx, t.Spec.Name, saved.Plan)
+		return t.IsOvertaken(ctx, saved.Plan)
 	case ledger.IsPublished, ledger.IsStaged:
 		status, err := t.commitStatus(ctx, about)
 		return kind == ledger.IsPublished && status.IsPublished || kind == ledger.IsStaged && status.IsStaged, err

@@ -41,6 +41,8 @@ type Target struct {
 	Unrecorded []ledger.Load
 	// HasRunSucceeded and IsRunIncomplete answer the questions of these names. They are nil in a job with one table.
 	HasRunSucceeded, IsRunIncomplete func(context.Context, *ledger.Load) (bool, error)
+	// IsOvertaken answers the question of that name for the plan of another try. Without it, the answer is false.
+	IsOvertaken func(context.Context, *job.Plan) (bool, error)
 	// HasVersions asks the source table of an upsert whether it has several rows with one key. It is nil in a client.
 	HasVersions func(context.Context) (bool, error)
 
@@ -112,9 +114,6 @@ func (o Options) withWriter(run string, plan *job.Plan, use func(*abilities.Writ
 	}
 	return use(writer)
 }
-
-// Resources returns those of the writer.
-func (t *Target) Resources() []plugins.Resource { return plugins.ResourcesOf(t.writer) }
 
 // Ledger returns the ledger itself.
 func (t *Target) Ledger() ledger.Ledger { return ledger.Ledger{Store: t.Store, Table: t.Table} }

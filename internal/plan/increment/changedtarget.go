@@ -158,6 +158,7 @@ func (look *JobLook) NoteBypass(ctx context.Context, o Options, writer plugins.W
 	root := o.Root
 	for _, root.Table = range append(tables, "") {
 		positions, err := root.AllPositions(ctx, o.Spec.Name)
+		err = checkpoint.IgnoreDamage(err)
 		if err == nil && len(positions) > 0 && own.Target.Name == "" {
 			own.Target, err = targetOf(ctx, writer)
 		}

@@ -227,6 +227,7 @@ func (s *search) continueAfter(ctx context.Context, p checkpoint.Position, id st
 	s.History, s.Stream.Overruled, s.Stream.Follows = s.historyOf(ctx, p, true), p.Stream.Overruled, p.Stream.Follows
 	s.Location, s.setBy, s.Stream.ID, s.Stream.Shared = p.Location, p.Run, id, p.Stream.Shared
 	s.Stream.Earlier, s.Stream.Dropped = p.Stream.Earlier, p.Stream.Dropped
+	s.Stream.LedgerText, s.accepted = p.Stream.LedgerText, p.Accepted
 	s.keepFirstServers(p.Stream)
 	if was := p.Stream.Source; p.Location != "" && (was.Condition != s.Stream.Source.Condition || was.Query != s.Stream.Source.Query || was.Filter != s.Stream.Source.Filter) {
 		steps := append(slices.Clone(p.Stream.Earlier), job.Step{Source: was, Location: p.Location})

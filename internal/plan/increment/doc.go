@@ -32,8 +32,8 @@
 // (targetname.go, spelledday.go). A twin refuses the run, because a renamed job file would read all rows again
 // (otherjobs.go).
 //
-// A source at another address is the same one if its server says so (movedsource.go). A target needs its ledger for that
-// (movedtarget.go).
+// A source at another address is the same one if its server says so (movedsource.go). A target is the same one if it has
+// the ledger.
 //
 // A table of a job with many tables sees only its own positions, and no name of a target is guessed for it
 // (manytables.go).
@@ -54,7 +54,7 @@
 // counts the ranges of the last runs (laterows.go). If one has grown, an append adds the rows that the target shows to be late
 // (lateappends.go, movedrows.go), or else the run is refused. A position that is set keeps these ranges (keptranges.go).
 //
-// The positions in the state folder are a cache of those in the ledger of the target (ledger.go).
+// The ledger of the target has the positions (ledger.go), and an index that leads to them (ledgerindex.go).
 //
 // # Concurrent runs
 //
@@ -65,5 +65,5 @@
 //	StartPoint.Begin       stores the start, so that other runs find this one, and then looks for them
 //
 // Of two overlapping runs, at least one therefore sees the other. The commit moves the position; see
-// checkpoint.Root.Record.
+// PlannedPosition.
 package increment

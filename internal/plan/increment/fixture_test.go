@@ -184,7 +184,7 @@ func (s *site) run(c settings, newest string) string {
 	}
 	s.must(err)
 	defer release()
-	s.must(s.root.Of(o.Spec).Record(s.t.Context(), o.Spec.Name, p, *p.Increment))
+	s.must(PlannedPosition{Spec: o.Spec, Root: s.root, Plan: p}.Record(s.t.Context(), p, *p.Increment))
 	return p.StartLocation + "-" + p.Until
 }
 

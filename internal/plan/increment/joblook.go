@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync/atomic"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 )
 
 // maxLookAge is how long a job that had no position counts as one without. An incremental run that begins and commits within
@@ -33,7 +35,7 @@ func (l *JobLook) findsNoPositions(ctx context.Context, o Options) (bool, error)
 		return false, err
 	}
 	own, err := root.AllPositions(ctx, o.Spec.Name)
-	if err != nil {
+	if checkpoint.IgnoreDamage(err) != nil {
 		return false, err
 	}
 	look.hasNone = len(tables)+len(own) == 0

@@ -1,35 +1,30 @@
 package increment
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"reflect"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// The ledger of the target has the positions of a job, with their histories. The state folder is a cache of them:
+// The ledger of the target has the positions of a job, with their histories. Each change goes there first, by compare-and-set.
+// The state folder then keeps it too. What that folder has counts in two cases:
 //
-//	before a run looks for its start   it fetches the positions that other state folders have moved
-//	its commit                         moves the position in the state folder, and then in the ledger by compare-and-set
-//
-// So all other rules of this package need only the state folder.
+//   - The ledger lacks the position. The target may have no place for it, may be the new one of a day, or may have been dropped.
+//   - It is ahead of the ledger. So the target was restored, and the run asks about the lost rows.
 
-// maxLedgerPositions limits the positions of one job in a ledger. A job whose condition selects one day adds one each day.
+// maxLedgerPositions limits the positions in one text. A job whose condition selects one day adds one each day.
 const maxLedgerPositions = 100
 
 // ledgerPosition is one position in a ledger.
 type ledgerPosition struct {
 	checkpoint.Position
-	// Accepted is the content of the position's checkpoint.StoredPositionFile; nil if it has none.
-	Accepted *checkpoint.StoredPosition `json:"accepted,omitempty"`
 	localSource
 }
 
@@ -60,19 +55,6 @@ func (local localSource) isOfOtherMachine(ctx context.Context, t *jobledger.Targ
 	return err != nil || server != local.Server
 }
 
-// ledgerPositions are those of one job and source.
-type ledgerPositions struct {
-	target    *jobledger.Target
-	root      checkpoint.Root
-	sourceKey string
-	stream    *job.Stream // of the run
-	name      string      // in the store
-
-	// Set by read.
-	list     []ledgerPosition
-	revision int64
-}
-
 // sharesPosition is false for a job whose tool keeps no position in its target, and if the ledger would show a hidden value.
 // DataX has no positions, so a job in its form that names one asks for those of weft, as an imported job of DataX-Web does.
 func sharesPosition(spec *job.Spec, stream *job.Stream) bool {
@@ -82,307 +64,153 @@ func sharesPosition(spec *job.Spec, stream *job.Stream) bool {
 	return jobledger.SharesPositions(spec) || spec.Dialect == plugins.DialectDataX && stream.Source.Name != "" && !spec.HasPositionOfCall()
 }
 
-// positionsIn returns nil if the ledger keeps no positions of the job. t may be nil.
-func positionsIn(t *jobledger.Target, sourceKey string, stream *job.Stream) *ledgerPositions {
+// positionLedger is the ledger of a target, as the run of one stream sees it.
+type positionLedger struct {
+	*jobledger.Target
+	sourceKey string
+	stream    *job.Stream
+}
+
+// ledgerOf returns nil if the ledger keeps no positions of the job. t may be nil.
+func ledgerOf(t *jobledger.Target, sourceKey string, stream *job.Stream) *positionLedger {
 	if t == nil || !t.IsInTarget || !sharesPosition(t.Spec, stream) {
 		return nil
 	}
-	l := ledgerPositions{target: t, root: t.Root.Of(t.Spec), sourceKey: sourceKey, stream: stream}
-	return l.begunAt(stream.FirstAddresses())
-}
-
-// begunAt returns the positions whose first run has read some servers. They are not read yet.
-func (l *ledgerPositions) begunAt(servers [][]string) *ledgerPositions {
-	return &ledgerPositions{target: l.target, root: l.root, sourceKey: l.sourceKey, stream: l.stream, name: "positions-" + l.digestWith(servers)}
+	return &positionLedger{Target: t, sourceKey: sourceKey, stream: stream}
 }
 
 // digestWith identifies the job with its source at some servers.
-func (l *ledgerPositions) digestWith(servers [][]string) string {
+func (l *positionLedger) digestWith(servers [][]string) string {
 	stream := *l.stream
 	stream.Source.Servers = servers
-	key := keyInTarget(l.target.Spec, l.sourceKey, &stream)
-	return ledger.Digest(key.Job, key.Selection, l.target.Spec.TableName(), namePattern(stream.Target.Name))
+	key := keyInTarget(l.Spec, l.sourceKey, &stream)
+	return ledger.Digest(key.Job, key.Selection, l.Spec.TableName(), namePattern(stream.Target.Name))
 }
 
-func (l *ledgerPositions) read(ctx context.Context) (err error) {
-	l.list = nil
-	l.revision, err = ledger.Get(ctx, l.target.Store, l.name, &l.list)
-	l.list = slices.DeleteFunc(l.list, func(p ledgerPosition) bool {
-		return p.Stream == nil || len(p.History) == 0 || !hasSameIDs(p.Stream.ServerIDs, l.stream.ServerIDs) && p.isOfOtherMachine(ctx, l.target)
+// textAt names the text for the positions that the job begins at some servers. A position never leaves its text.
+func (l *positionLedger) textAt(servers [][]string) string {
+	return "positions-" + l.digestWith(servers)
+}
+
+func (l *positionLedger) ownText() string {
+	return cmp.Or(l.stream.LedgerText, l.textAt(l.stream.FirstAddresses()))
+}
+
+// positionText is one text of a ledger, as it was read.
+type positionText struct {
+	name     string
+	revision int64
+	list     []ledgerPosition
+}
+
+// read leaves out the positions of another machine's local source.
+func (l *positionLedger) read(ctx context.Context, name string) (text positionText, err error) {
+	text.name = name
+	text.revision, err = ledger.Get(ctx, l.Store, name, &text.list)
+	text.list = slices.DeleteFunc(text.list, func(p ledgerPosition) bool {
+		return p.Stream == nil || len(p.History) == 0 || !hasSameIDs(p.Stream.ServerIDs, l.stream.ServerIDs) && p.isOfOtherMachine(ctx, l.Target)
 	})
-	return err
+	return text, err
 }
 
-func (l *ledgerPositions) cached(ctx context.Context, stream *job.Stream) (checkpoint.Position, error) {
-	return l.root.StreamPosition(ctx, l.target.Spec.Name, l.sourceKey, stream)
-}
-
-func (l *ledgerPositions) acceptedFile(stream *job.Stream) checkpoint.StoredPositionFile {
-	return l.root.StoredPositionFile(l.target.Spec.Name, l.sourceKey, stream)
-}
-
-// isAhead reports whether a history of the ledger has gone on from a cached one. Of two that have parted, the one with the later
-// end counts. One without a common run counts if it has begun after the cached one, as in an emptied target.
-func isAhead(inLedger, cached []job.Increment) bool {
-	if len(cached) == 0 {
-		return true
+// positionsIn returns the positions of a text. They get the address at which the run has found their ledger, because a target
+// may move. useStoredSpelling does that for files.
+func (l *positionLedger) positionsIn(text positionText) (list []checkpoint.Position) {
+	for _, p := range text.list {
+		p.Stream = new(*p.Stream)
+		p.Stream.LedgerText = text.name
+		if l.stream.TargetFile == "" {
+			p.Stream.Target.Servers = l.stream.Target.Servers
+		}
+		list = append(list, p.Position)
 	}
-	newest, newestCached := inLedger[len(inLedger)-1], cached[len(cached)-1]
-	if hasRun(cached, newest) {
+	return list
+}
+
+// put stores a position in a text that read has returned. It may return ledger.ErrChanged.
+func (l *positionLedger) put(ctx context.Context, text positionText, position checkpoint.Position) error {
+	local, err := localSourceOf(ctx, l.Target)
+	if err != nil {
+		return err
+	}
+	p := ledgerPosition{Position: position, localSource: local}
+	p.Stream, p.Table = new(*p.Stream), l.Spec.TableName()
+	p.Stream.LedgerText = text.name
+	if p.KnownRows != nil && p.KnownRows.HasHiddenValues {
+		p.KnownRows = p.KnownRows.WithoutDigests()
+	}
+	var old ledgerPosition
+	if at := slices.IndexFunc(text.list, func(other ledgerPosition) bool { return isSamePosition(other.Position, p.Position) }); at >= 0 {
+		old = text.list[at]
+		text.list = slices.Delete(text.list, at, at+1)
+	}
+	if reflect.DeepEqual(old, p) {
+		return nil
+	}
+	if entry := l.entryOf(p); old.Stream == nil || !reflect.DeepEqual(l.entryOf(old), entry) {
+		if err := l.list(ctx, entry); err != nil { // first, so that each stored position can be found
+			return err
+		}
+	}
+	list := append(text.list, p)
+	limitKnownRows(list)
+	return ledger.Put(ctx, l.Store, text.name, list[max(0, len(list)-maxLedgerPositions):], text.revision)
+}
+
+// isSamePosition reports whether both are states of one position of a job.
+func isSamePosition(a, b checkpoint.Position) bool {
+	if a.Stream == nil || b.Stream == nil || a.Stream.Key() != b.Stream.Key() {
 		return false
 	}
-	areRelated := slices.ContainsFunc(cached, func(n job.Increment) bool { return hasRun(inLedger, n) })
-	hasBegunAnew := inLedger[0].Kind != job.EarlierRuns && inLedger[0].Planned.After(newestCached.Planned)
-	return hasBegunAnew || hasRun(inLedger, newestCached) || areRelated && newest.Planned.After(newestCached.Planned)
+	return a.Stream.SourceKey == "" || b.Stream.SourceKey == "" || job.ID(a.Stream.SourceKey) == job.ID(b.Stream.SourceKey)
+}
+
+// withLedgers returns the positions of a state folder, joined with those of a ledger.
+func withLedgers(ctx context.Context, kept, inLedger []checkpoint.Position) []checkpoint.Position {
+	all := slices.Clone(kept)
+	for _, p := range inLedger {
+		if at := slices.IndexFunc(all, func(other checkpoint.Position) bool { return isSamePosition(other, p) }); at >= 0 {
+			all[at] = newerOf(ctx, p, all[at])
+		} else {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// newerOf chooses between two states of a position. A clone of a target has its own ledger, so what the state folder knows of
+// another server says nothing about this one.
+func newerOf(ctx context.Context, inLedger, kept checkpoint.Position) checkpoint.Position {
+	if len(kept.History) == 0 && (kept.Recorded || kept.Location == "") {
+		return inLedger
+	}
+	if len(kept.History) == 0 { // a run that keeps no history has moved it
+		return kept
+	}
+	isOfOtherServer := kept.Stream.TargetFile == "" && !sameTargetServer(ctx, kept.Stream.Target, inLedger.Stream.Target)
+	if isOfOtherServer || isAhead(inLedger.History, kept.History) {
+		return inLedger
+	}
+	kept.Stream = new(*kept.Stream)
+	kept.Stream.LedgerText = inLedger.Stream.LedgerText
+	if hasRun(inLedger.History, kept.History[len(kept.History)-1]) { // only the state folder has digests of hidden values
+		kept.Accepted, kept.KnownRows = cmp.Or(inLedger.Accepted, kept.Accepted), cmp.Or(kept.KnownRows, inLedger.KnownRows)
+	}
+	return kept
+}
+
+// isAhead reports whether a history of the ledger has gone on from a kept one. Of two that have parted, the one with the later
+// end counts. One without a common run counts if it has begun after the kept one, as in an emptied target.
+func isAhead(inLedger, kept []job.Increment) bool {
+	newest, newestKept := inLedger[len(inLedger)-1], kept[len(kept)-1]
+	if hasRun(kept, newest) {
+		return false
+	}
+	areRelated := slices.ContainsFunc(kept, func(n job.Increment) bool { return hasRun(inLedger, n) })
+	hasBegunAnew := inLedger[0].Kind != job.EarlierRuns && inLedger[0].Planned.After(newestKept.Planned)
+	return hasBegunAnew || hasRun(inLedger, newestKept) || areRelated && newest.Planned.After(newestKept.Planned)
 }
 
 func hasRun(history []job.Increment, run job.Increment) bool {
 	return isKnown([]checkpoint.Position{{History: history}}, checkpoint.TargetPosition{Run: run.Run, Planned: run.Planned})
-}
-
-// fetch copies the positions that are ahead into the state folder. The entry of the target's own plan does not count in the
-// cache unless the ledger has it too.
-func (l *ledgerPositions) fetch(ctx context.Context) error {
-	for _, p := range l.list {
-		cached, err := l.cached(ctx, p.Stream)
-		if err != nil {
-			return err
-		}
-		if cached.Location != "" && !cached.Recorded { // a run that keeps no history has moved it
-			continue
-		}
-		if plan := l.target.Plan; plan != nil {
-			cached.History = slices.DeleteFunc(cached.History, func(n job.Increment) bool {
-				return n.Run == plan.Run && n.Planned.Equal(plan.Created) && !hasRun(p.History, n)
-			})
-		}
-		if !isAhead(p.History, cached.History) {
-			if err := l.followTarget(ctx, p, cached); err != nil {
-				return err
-			}
-			continue
-		}
-		if p.Accepted != nil {
-			err = l.acceptedFile(p.Stream).Write(ctx, *p.Accepted)
-		} else {
-			err = l.acceptedFile(p.Stream).Remove(ctx)
-		}
-		if err != nil {
-			return err
-		}
-		if err := l.root.SetPosition(ctx, l.target.Spec.Name, l.sourceKey, l.atThisTarget(p.Position)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// publish stores the cached position of the run in the ledger that read has seen. It may return ledger.ErrChanged.
-func (l *ledgerPositions) publish(ctx context.Context) (err error) {
-	stream := l.stream
-	var p ledgerPosition
-	if p.Position, err = l.cached(ctx, stream); err != nil || len(p.History) == 0 {
-		return err
-	}
-	if p.KnownRows != nil && p.KnownRows.HasHiddenValues {
-		p.KnownRows = p.KnownRows.WithoutDigests()
-	}
-	if p.Accepted, err = l.acceptedFile(stream).Read(ctx); err != nil {
-		return err
-	}
-	if p.localSource, err = localSourceOf(ctx, l.target); err != nil {
-		return err
-	}
-	if err := l.noteAddress(ctx, p.localSource); err != nil { // first, so that each stored position can be found
-		return err
-	}
-	if slices.ContainsFunc(l.list, func(old ledgerPosition) bool { return reflect.DeepEqual(old, p) }) {
-		return nil
-	}
-	list := append(slices.DeleteFunc(l.list, func(old ledgerPosition) bool { return job.ID(old.Stream.ID) == job.ID(stream.ID) }), p)
-	limitKnownRows(list)
-	return ledger.Put(ctx, l.target.Store, l.name, list[max(0, len(list)-maxLedgerPositions):], l.revision)
-}
-
-// Fetch brings the cached positions of a planned run up to date. t may be nil.
-func Fetch(ctx context.Context, t *jobledger.Target) error {
-	if t == nil {
-		return nil
-	}
-	l := positionsIn(t, t.Plan.SourceKey, t.Plan.Stream)
-	if l == nil {
-		return nil
-	}
-	if err := l.read(ctx); err != nil {
-		return err
-	}
-	return l.fetch(ctx)
-}
-
-// MoveInLedger calls move, which changes the position of a planned run in the state folder, and stores the result in the
-// ledger. If another machine was faster, it calls move again with the position of that machine.
-func MoveInLedger(ctx context.Context, t *jobledger.Target, move func(context.Context) error) error {
-	l := positionsIn(t, t.Plan.SourceKey, t.Plan.Stream)
-	if l == nil {
-		return move(ctx)
-	}
-	for {
-		if err := l.read(ctx); err != nil {
-			return err
-		}
-		if err := l.fetch(ctx); err != nil {
-			return err
-		}
-		if err := move(ctx); err != nil {
-			return err
-		}
-		if err := l.publish(ctx); !errors.Is(err, ledger.ErrChanged) {
-			return err
-		}
-	}
-}
-
-// withLedger calls use with the positions in the ledger, if it keeps those of the job. They are not read yet.
-func (start *StartPoint) withLedger(ctx context.Context, o Options, use func(*ledgerPositions) error) error {
-	if !sharesPosition(o.Spec, start.Stream) {
-		return nil
-	}
-	return jobledger.With(ctx, jobledger.Options{Spec: o.Spec, Registry: o.Registry, Run: o.Run, Root: o.Root, Log: o.Log}, func(t *jobledger.Target) error {
-		l := positionsIn(t, start.SourceKey, start.Stream)
-		if l == nil {
-			return nil
-		}
-		return use(l)
-	})
-}
-
-// fetchAllPositions precedes the search. It also fetches the positions that have begun at another address of the source.
-func (s *search) fetchAllPositions(ctx context.Context, isForRun bool) error {
-	if s.Stream == nil {
-		return nil
-	}
-	s.identifyServers(ctx)
-	return s.withLedger(ctx, s.Options, func(own *ledgerPositions) error {
-		s.isInLedger = true
-		s.identifyTarget(ctx, own.target)
-		all, err := s.findFirstServers(ctx, own)
-		if err != nil {
-			return err
-		}
-		for _, servers := range all {
-			if err := s.fetchPositions(ctx, own.begunAt(servers), isForRun); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
-
-// fetchPositions leaves the positions out if the state folder has none, and the target has been emptied.
-func (s *search) fetchPositions(ctx context.Context, l *ledgerPositions, isForRun bool) error {
-	if err := l.read(ctx); err != nil || len(l.list) == 0 {
-		return err
-	}
-	head, err := l.target.Read(ctx)
-	if err != nil {
-		return err
-	}
-	s.part = l.target.Part
-	s.recent = map[string]ledger.Load{}
-	for _, load := range head.Loads {
-		s.recent[load.Run] = load
-	}
-	if !isForRun {
-		return l.fetch(ctx)
-	}
-	if s.rolledBack, err = l.target.RolledBack(ctx, head.Loads); err != nil {
-		return err
-	}
-	beginsAnew, err := s.beginsAnew(ctx, l, head)
-	if beginsAnew || err != nil {
-		s.void = append(s.void, voidPositions{l.name, l.revision})
-		return err
-	}
-	return l.fetch(ctx)
-}
-
-// beginsAnew reports whether the user has removed both the state folder and the rows.
-func (s *search) beginsAnew(ctx context.Context, l *ledgerPositions, head *ledger.Head) (bool, error) {
-	cached, err := s.Root.Positions(ctx, s.Spec.Name, s.SourceKey)
-	if err != nil || slices.ContainsFunc(cached, func(p checkpoint.Position) bool { return len(p.History) > 0 }) {
-		return false, err
-	}
-	var hadRows, hasOtherTargets, isGone bool
-	for _, p := range l.list {
-		newest := p.History[len(p.History)-1]
-		if newest.Kind == job.SetByHand || s.recent[newest.Run].State == ledger.Committing {
-			return false, nil
-		}
-		for _, n := range p.History {
-			hadRows = hadRows || n.Rows > 0
-			hasOtherTargets = hasOtherTargets || n.Rows > 0 && fullName(n.Target) != fullName(s.Stream.Target)
-		}
-	}
-	isDrained := s.Stream.Source.Reread == plugins.RereadNothing || s.Spec.Writer.Has("postSql") // an empty target is usual then
-	switch {
-	case !hadRows || isDrained || isDrainedBy(l.target.AnswerIn(head, question.EmptiedTarget.About(""))):
-		return false, nil
-	case !hasOtherTargets:
-		isGone, err = l.target.IsEmpty(ctx)
-	case l.target.IsRemoved != nil:
-		isGone, err = l.target.IsRemoved(ctx)
-	}
-	if !isGone || err != nil {
-		return false, err
-	}
-	hasOldFiles, err := s.findsOldFiles(ctx)
-	return !hasOldFiles && err == nil, err
-}
-
-// findsOldFiles reports whether a target without rows refuses the run for the files of a dropped table. They may come back.
-func (s *search) findsOldFiles(ctx context.Context) (isFound bool, _ error) {
-	err := s.Spec.WithWriter(s.Registry, s.Run, s.Log, func(w plugins.Writer) error {
-		if checker := abilities.OfWriter(w).Checker; checker != nil {
-			isFound = slices.ContainsFunc(checker.Check(ctx), func(f plugins.Finding) bool {
-				return f.Severity == plugins.Fail && f.Reason == plugins.ReasonExists
-			})
-		}
-		return nil
-	})
-	return isFound, err
-}
-
-// voidPositions names an entry of the ledger whose rows are gone.
-type voidPositions struct {
-	name     string
-	revision int64
-}
-
-// forgetVoidPositions removes the positions that fetchPositions has left out. They would count again once the target has rows.
-func (start *StartPoint) forgetVoidPositions(ctx context.Context, o Options) error {
-	if len(start.void) == 0 {
-		return nil
-	}
-	return start.withLedger(ctx, o, func(l *ledgerPositions) error {
-		for _, void := range start.void {
-			err := ledger.Put(ctx, l.target.Store, void.name, []ledgerPosition{}, void.revision)
-			if err != nil && !errors.Is(err, ledger.ErrChanged) { // the run fetches the newer positions before it writes
-				return err
-			}
-		}
-		return nil
-	})
-}
-
-// publishSetPosition lets other machines see a position that an operator has set.
-func (s *search) publishSetPosition(ctx context.Context) {
-	err := s.withLedger(ctx, s.Options, func(l *ledgerPositions) error {
-		if err := l.read(ctx); err != nil {
-			return err
-		}
-		return l.publish(ctx)
-	})
-	if err != nil && !errors.Is(err, ledger.ErrNotPrepared) { // a position can be set while the target is down
-		s.Log.Warn("only this state folder has the new position until its next run: " + err.Error())
-	}
 }

@@ -96,7 +96,7 @@ func (s *search) tableCandidates(ctx context.Context, above string) (list []twin
 			} else {
 				found, err = root.AllPositions(ctx, name)
 			}
-			if err != nil {
+			if checkpoint.IgnoreDamage(err) != nil {
 				return nil, err
 			}
 			for _, p := range found {
@@ -123,7 +123,7 @@ func (s *search) underOtherNames(ctx context.Context) (list []twin, _ error) {
 				continue
 			}
 			found, err := root.AllPositions(ctx, name)
-			if err != nil {
+			if checkpoint.IgnoreDamage(err) != nil {
 				return nil, err
 			}
 			for _, p := range found {

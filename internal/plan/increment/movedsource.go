@@ -2,10 +2,8 @@ package increment
 
 import (
 	"context"
-	"reflect"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -14,20 +12,6 @@ import (
 
 // A server may get another address, such as the port of a proxy. It is the same source if it names itself as it did in the
 // last run. A clone cannot do that; see plugins.Site.
-//
-// A position stays in the entry of the ledger in which it has begun, so no address has an outdated copy of it. A further
-// entry lists the addresses that the job has read. It leads a run with a new state folder to its position.
-
-// maxAddresses limits that list. A tunnel may have another port each night.
-const maxAddresses = 500
-
-// sourceAddress says where the ledger has the positions of the runs that have read some servers.
-type sourceAddress struct {
-	Servers      [][]string `json:"servers"`
-	ServerIDs    []string   `json:"server_ids,omitempty"`
-	FirstServers [][]string `json:"first_servers"`
-	localSource
-}
 
 func hasSameAddresses(a, b [][]string) bool { return slices.EqualFunc(a, b, slices.Equal) }
 
@@ -48,54 +32,6 @@ func (s *search) takesOverFrom(ctx context.Context, p checkpoint.Position, locat
 // hasTakenTurns reports whether two positions at different servers have one origin; see takesOverFrom.
 func hasTakenTurns(a, b *job.Stream) bool {
 	return !hasSameAddresses(a.Source.Servers, b.Source.Servers) && hasSameAddresses(a.FirstAddresses(), b.FirstAddresses())
-}
-
-func (l *ledgerPositions) nameOfAddresses() string { return "addresses-" + l.digestWith(nil) }
-
-// noteAddress adds the source of the run to the list. It may return ledger.ErrChanged.
-func (l *ledgerPositions) noteAddress(ctx context.Context, local localSource) error {
-	if l.stream.ServerIDs == nil && l.stream.FirstServers == nil { // only a run with the same address can continue
-		return nil
-	}
-	own := sourceAddress{l.stream.Source.Servers, l.stream.ServerIDs, l.stream.FirstAddresses(), local}
-	var list []sourceAddress
-	revision, err := ledger.Get(ctx, l.target.Store, l.nameOfAddresses(), &list)
-	if err != nil || slices.ContainsFunc(list, func(old sourceAddress) bool { return reflect.DeepEqual(old, own) }) {
-		return err
-	}
-	list = append(slices.DeleteFunc(list, func(old sourceAddress) bool {
-		return hasSameAddresses(old.Servers, own.Servers) && hasSameAddresses(old.FirstServers, own.FirstServers)
-	}), own)
-	return ledger.Put(ctx, l.target.Store, l.nameOfAddresses(), list[max(0, len(list)-maxAddresses):], revision)
-}
-
-// findFirstServers returns the servers at which the positions of this source may have begun. Those of the job come last.
-func (s *search) findFirstServers(ctx context.Context, l *ledgerPositions) (all [][][]string, _ error) {
-	own := s.Stream.Source.Servers
-	isNew := func(servers [][]string) bool {
-		return !hasSameAddresses(servers, own) && !slices.ContainsFunc(all, func(known [][]string) bool { return hasSameAddresses(known, servers) })
-	}
-	cached, err := s.Root.Positions(ctx, s.Spec.Name, s.SourceKey)
-	if err != nil {
-		return nil, err
-	}
-	for _, p := range cached {
-		if p.Stream != nil && isNew(p.Stream.FirstAddresses()) && (p.Stream.ID == s.Stream.Source.Name || s.hasServersOf(ctx, p.Stream)) {
-			all = append(all, p.Stream.FirstAddresses())
-		}
-	}
-	if len(own) == 0 {
-		return append(all, own), nil
-	}
-	var list []sourceAddress
-	_, err = ledger.Get(ctx, l.target.Store, l.nameOfAddresses(), &list)
-	for _, a := range list {
-		isThisSource := hasSameIDs(a.ServerIDs, s.Stream.ServerIDs) || hasSameAddresses(a.Servers, own) && !a.isOfOtherMachine(ctx, l.target)
-		if isThisSource && isNew(a.FirstServers) {
-			all = append(all, a.FirstServers)
-		}
-	}
-	return append(all, own), err
 }
 
 // hasSameIDs reports whether all servers have named themselves, and alike.

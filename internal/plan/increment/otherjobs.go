@@ -45,6 +45,17 @@ func (s *search) findTwins(ctx context.Context, above string) (twins []twin, err
 	default:
 		candidates, err = s.candidates(ctx)
 	}
+	if err != nil || s.Stream.Target.Name == "" {
+		return nil, err
+	}
+	inLedger, err := s.twinsInLedger(ctx, above)
+	for _, t := range inLedger {
+		if at := slices.IndexFunc(candidates, func(kept twin) bool { return kept.key() == t.key() }); at >= 0 {
+			candidates[at].Position = newerOf(ctx, t.Position, candidates[at].Position)
+		} else if len(t.tables) > 0 {
+			candidates = append(candidates, t)
+		}
+	}
 	for _, t := range candidates {
 		if t.Location == "" || !s.sameServers(ctx, t.Stream) {
 			continue
@@ -63,27 +74,32 @@ func (s *search) findTwins(ctx context.Context, above string) (twins []twin, err
 	return twins, err
 }
 
-// candidates returns the positions for which isTwin is true. It reads one file for each source of each job, and all
+// candidates returns the positions for which isTwin is true. It reads one position for each source of each job, and all
 // positions only of a job with such a source.
 func (s *search) candidates(ctx context.Context) (list []twin, err error) {
+	for _, p := range s.jobPositions {
+		if s.isTwin(job.ID(s.Spec.Name), p) {
+			list = append(list, s.twinOf(job.ID(s.Spec.Name), p))
+		}
+	}
 	names, err := s.Root.Jobs(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range names {
 		isTwin := func(p checkpoint.Position) bool { return s.isTwin(name, p) }
-		if name == job.ID(s.Spec.Name) && !slices.ContainsFunc(s.jobPositions, isTwin) {
+		if name == job.ID(s.Spec.Name) {
 			continue
 		}
-		newest, err := s.Root.NewestPositions(ctx, name)
+		first, err := s.Root.FirstPositions(ctx, name)
 		if err != nil {
 			s.Log.Debug("the positions of another job are unreadable", "job", name, "err", err)
 		}
-		if !slices.ContainsFunc(newest, isTwin) {
+		if !slices.ContainsFunc(first, isTwin) {
 			continue
 		}
 		all, err := s.Root.AllPositions(ctx, name)
-		if err != nil {
+		if checkpoint.IgnoreDamage(err) != nil {
 			return nil, err
 		}
 		for _, p := range all {

@@ -24,11 +24,11 @@ func fingerprint(positions []checkpoint.Position) string {
 	return b.String()
 }
 
-// Outdated reports whether a position of the source has changed since FindStart, for example because the
-// previous holder has advanced it. The caller holds the position.
+// Outdated reports whether a run with this state folder has changed a position of the source since FindStart, as the previous
+// holder does. The caller holds the position.
 func (start *StartPoint) Outdated(ctx context.Context, o Options) (bool, error) {
 	now, err := o.Root.Of(o.Spec).Positions(ctx, o.Spec.Name, start.SourceKey)
-	return fingerprint(now) != start.found, err
+	return fingerprint(now) != start.kept, checkpoint.IgnoreDamage(err)
 }
 
 // Begin stores the start of a run that holds its position, and then checks the other positions; see checkOthers.
@@ -44,7 +44,8 @@ func (start *StartPoint) Begin(ctx context.Context, o Options) error {
 			return err
 		}
 	}
-	begun := checkpoint.Position{Location: start.Location, Run: start.setBy, Stream: start.Stream, History: start.History, Recorded: true}
+	begun := checkpoint.Position{Location: start.Location, Run: start.setBy, Stream: start.Stream, History: start.History, Recorded: true,
+		Accepted: start.accepted}
 	if err := o.Root.Of(o.Spec).BeginStream(ctx, o.Spec.Name, start.SourceKey, begun); err != nil {
 		return err
 	}
@@ -63,10 +64,14 @@ func Resume(ctx context.Context, o Options, p *job.Plan) (err error) {
 	defer job.Close("writer", writer, &err)
 	start := &StartPoint{SourceKey: p.SourceKey, Stream: p.Stream, Location: p.PositionBefore(), increment: p.Increment, limit: p.Limit, known: p.Known}
 	start.writesFolder = writesFolder(writer)
+	s := searchOf(o, start, nil)
+	if err := s.readLedger(ctx, false); err != nil {
+		return err
+	}
 	if err := start.checkOthers(ctx, o); err != nil {
 		return err
 	}
-	return searchOf(o, start, nil).refuseResumeAfterRestore(ctx, p.Created)
+	return s.refuseResumeAfterRestore(ctx, p.Created)
 }
 
 // checkOthers fails if a run on an overlapping position is alive. It returns checkpoint.ErrOvertaken if another
@@ -74,7 +79,7 @@ func Resume(ctx context.Context, o Options, p *job.Plan) (err error) {
 //
 //	it has moved another position        refuseProgress; a run without a history leaves no other trace
 //	it has added to a history            refuseNewLoads; a back-fill or an old window moves no position
-//	it has moved this run's position     checkpoint.Root.Overtaken, which the commit calls again
+//	it has moved this run's position     PlannedPosition.Overtaken, which the commit calls again
 func (start *StartPoint) checkOthers(ctx context.Context, o Options) (err error) {
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, nil, o.Log)
 	if err != nil {

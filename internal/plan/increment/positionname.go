@@ -36,7 +36,7 @@ func (s *search) findByName(ctx context.Context) error {
 		return err
 	}
 	if was != nil {
-		was.Stream.ID, was.Stream.Source = s.Stream.ID, s.Stream.Source
+		was.Stream.ID, was.Stream.Source, was.Stream.LedgerText = s.Stream.ID, s.Stream.Source, ""
 		s.Location, s.setBy, s.Stream, s.History = was.Location, was.setBy, was.Stream, was.History
 		s.Why = fmt.Sprintf("position %s: continues after %s, where the runs without this name ended", s.Stream.ID, s.Location)
 		return nil

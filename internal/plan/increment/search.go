@@ -62,6 +62,8 @@ type search struct {
 	rolledBack jobledger.LostLoads
 	// part is the partition or the folder of this run in that ledger.
 	part string
+	// otherEntries are those of other jobs and tables in the index of the ledger.
+	otherEntries []indexEntry
 	// isInLedger says that the ledger of the target keeps the positions of the job.
 	isInLedger bool
 	// isStored says that the start is decided, and stored in its position.
@@ -69,9 +71,8 @@ type search struct {
 	old      *checkpoint.Position // a position whose stream has stayed unknown
 }
 
-// FindStart finds the position that the next run of an incremental job continues after. It changes nothing
-// but the cache of the ledger's positions. It returns nil for a job that is not incremental, and an error with
-// ReasonPosition if it cannot decide.
+// FindStart finds the position that the next run of an incremental job continues after. It changes nothing. It returns nil
+// for a job that is not incremental, and an error with ReasonPosition if it cannot decide.
 func FindStart(ctx context.Context, o Options) (_ *StartPoint, err error) {
 	s, err := newSearch(ctx, o, true)
 	if err == nil && s == nil && o.Spec.Range != nil {
@@ -86,7 +87,7 @@ func FindStart(ctx context.Context, o Options) (_ *StartPoint, err error) {
 		return nil, fault.Fatal(plugins.ReasonConfig, "", "--from, --until: plugin %s cannot read a range", o.Spec.Reader.Plugin)
 	}
 	if s.Stream == nil {
-		p, err := s.Root.Position(ctx, o.Spec.Name, s.SourceKey)
+		p, err := s.Root.StreamPosition(ctx, o.Spec.Name, s.SourceKey, nil)
 		s.Location, s.setBy = p.Location, p.Run
 		return s.StartPoint, err
 	}
@@ -120,7 +121,10 @@ func newSearch(ctx context.Context, o Options, isForRun bool) (*search, error) {
 	if s == nil {
 		return nil, err
 	}
-	if err := s.fetchAllPositions(ctx, isForRun); err != nil && isForRun {
+	if s.Stream != nil {
+		s.identifyServers(ctx)
+	}
+	if err := s.readLedger(ctx, isForRun); err != nil && isForRun {
 		return nil, errors.Join(err, s.reader.Close())
 	}
 	if err := s.readPositions(ctx); err != nil {
@@ -143,13 +147,6 @@ func searchOf(o Options, start *StartPoint, reader plugins.Reader) *search {
 		s.ranges = filteredRanges{ranges}
 	}
 	return s
-}
-
-func (s *search) readPositions(ctx context.Context) (err error) {
-	if s.positions, err = s.Root.Positions(ctx, s.Spec.Name, s.SourceKey); err == nil && s.Stream != nil {
-		s.jobPositions, err = s.Root.AllPositions(ctx, s.Spec.Name)
-	}
-	return err
 }
 
 // findPosition chooses the position of a stream.

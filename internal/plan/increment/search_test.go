@@ -121,7 +121,7 @@ func TestUnfinishedCommitIsNoticed(t *testing.T) {
 		defer release()
 		folder := s.root.Run(o.Run)
 		p.Increment.Rows = 10
-		s.must(errors.Join(folder.Create(ctx), folder.PutCommit(ctx, folder.Dir, &checkpoint.Commit{}), s.root.Of(o.Spec).Record(ctx, o.Spec.Name, p, *p.Increment)))
+		s.must(errors.Join(folder.Create(ctx), folder.PutCommit(ctx, folder.Dir, &checkpoint.Commit{}), PlannedPosition{Spec: o.Spec, Root: s.root, Plan: p}.Record(ctx, p, *p.Increment)))
 		if _, err := FindStart(ctx, s.options(c)); plugins.ReasonOf(err) != job.ReasonRunning {
 			t.Errorf("while the run commits: %v", err)
 		}

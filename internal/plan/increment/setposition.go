@@ -27,6 +27,9 @@ func SetPosition(ctx context.Context, o Options, value string) (was string, p ch
 // setPosition fails unless the positions still have the fingerprint seen, which may be nil. With a fingerprint, the value is
 // a location already. It must not be converted again, because an instant would move by the job's time zone.
 func setPosition(ctx context.Context, o Options, value string, seen *string) (was string, p checkpoint.Position, err error) {
+	if err := o.Root.Of(o.Spec).MoveDamagedPositionsAside(ctx, o.Spec.Name); err != nil {
+		return "", p, err
+	}
 	s, err := newSearch(ctx, o, false)
 	if err != nil || s == nil {
 		return "", p, cmp.Or(err, ErrNotIncremental)
@@ -64,14 +67,7 @@ func setPosition(ctx context.Context, o Options, value string, seen *string) (wa
 	p.Run, p.Stream, p.History = operator, s.Stream, s.historyUpTo(to)
 	p.Append(job.Increment{Kind: job.SetByHand, Planned: time.Now().UTC(), From: s.Location, Until: p.Location, Source: historyFields(s.Stream.Source),
 		Kept: kept})
-	if err := s.Root.SetPosition(ctx, o.Spec.Name, s.SourceKey, p); err != nil {
-		return "", p, err
-	}
-	if err := s.storedPositionFile().Remove(ctx); err != nil {
-		return "", p, err
-	}
-	s.publishSetPosition(ctx)
-	return s.Location, p, nil
+	return s.Location, p, s.storeSetPosition(ctx, p)
 }
 
 // overrule notes all other positions that could stop or advance the job. A new position takes over the

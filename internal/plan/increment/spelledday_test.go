@@ -95,7 +95,7 @@ func TestFolderOfTheDayContinuesAfterTheFurthestPosition(t *testing.T) {
 		p, release, err := alone.begin(o, newest)
 		s.must(err)
 		release()
-		s.must(s.root.Record(t.Context(), o.Spec.Name, p, *p.Increment))
+		s.must(PlannedPosition{Spec: o.Spec, Root: s.root, Plan: p}.Record(t.Context(), p, *p.Increment))
 	}
 	s.want(ago(0), "30", "20-30")
 }

@@ -35,8 +35,13 @@ type StartPoint struct {
 	// another stream must store it, because its commit replaces the old file.
 	converted *checkpoint.Position
 
-	// void has the positions in the ledger whose rows are gone.
-	void []voidPositions
+	// kept is the fingerprint of the positions in the state folder alone.
+	kept string
+	// inLedger has the positions of the job that the search has read in the ledger, and void the texts whose rows are gone.
+	inLedger []checkpoint.Position
+	void     []positionText
+	// accepted is checkpoint.Position.Accepted of the position that the run continues.
+	accepted *checkpoint.StoredPosition
 
 	// refuseKind is the refusal for an increasing column whose kind has changed.
 	refuseKind func(was, is string) error

@@ -33,8 +33,8 @@ import (
 // ErrUnknownRun is part of the refusal of a run whose state folder lacks a run that the target names.
 var ErrUnknownRun = errors.New("the state folder does not know that run, so it was lost or restored, or it is another one")
 
-// TargetPosition returns what an incremental run stores in its target, and the file that notes it.
-func TargetPosition(spec *job.Spec, root checkpoint.Root, plan *job.Plan) (checkpoint.TargetPosition, checkpoint.StoredPositionFile) {
+// TargetPosition returns what an incremental run stores in the record of its target.
+func TargetPosition(spec *job.Spec, plan *job.Plan) checkpoint.TargetPosition {
 	p := keyInTarget(spec, plan.SourceKey, plan.Stream)
 	p.Run, p.Planned = plan.Run, plan.Created
 	if !spec.Hides(plan.Stream.Source.Column) {
@@ -42,17 +42,13 @@ func TargetPosition(spec *job.Spec, root checkpoint.Root, plan *job.Plan) (check
 		newest.raise(watermarksOf(plan.Position, plan.Stream))
 		p.Location = newest.location()
 	}
-	return p, root.Of(spec).StoredPositionFile(spec.Name, plan.SourceKey, plan.Stream)
+	return p
 }
 
 func keyInTarget(spec *job.Spec, sourceKey string, stream *job.Stream) checkpoint.TargetPosition {
 	source := stream.Source
 	return checkpoint.TargetPosition{Job: checkpoint.Digest(job.ID(spec.Name), sourceKey, source.Servers), Position: job.ID(stream.ID),
 		Selection: checkpoint.Digest(cmp.Or(source.Name, withoutDigits(source.Query+"\n"+source.Condition)))}
-}
-
-func (s *search) storedPositionFile() checkpoint.StoredPositionFile {
-	return s.Root.StoredPositionFile(s.Spec.Name, s.SourceKey, s.Stream)
 }
 
 // withRecord calls use with what the record of the target says.
@@ -62,7 +58,7 @@ func (s *search) withRecord(ctx context.Context, use func(*tablesync.Appends, ta
 		if err != nil || appends == nil {
 			return err
 		}
-		found, err := appends.Find(ctx, keyInTarget(s.Spec, s.SourceKey, s.Stream), s.storedPositionFile())
+		found, err := appends.Find(ctx, keyInTarget(s.Spec, s.SourceKey, s.Stream), s.accepted)
 		if err != nil {
 			return err
 		}
@@ -158,13 +154,17 @@ func (s *search) unknownPositions(ctx context.Context, found tablesync.AppendsFo
 	unknown := slices.DeleteFunc(slices.Clone(found.Positions), func(p checkpoint.TargetPosition) bool {
 		mayContinue := found.Own == nil && s.Location == "" && p.Job == own.Job && p.Selection == own.Selection && p.Location != ""
 		key, value := overruledAs(p)
-		return !p.HasKeyOf(own) && !mayContinue || s.Stream.Overruled[key] == value || isKnown(s.positions, p)
+		return !p.HasKeyOf(own) && !mayContinue || s.Stream.Overruled[key] == value || isKnown(s.positions, p) || isKnown(s.inLedger, p)
 	})
 	if len(unknown) == 0 {
 		return nil, nil
 	}
-	now, err := s.Root.Positions(ctx, s.Spec.Name, s.SourceKey) // a run may have ended since the search
-	return slices.DeleteFunc(unknown, func(p checkpoint.TargetPosition) bool { return isKnown(now, p) }), err
+	now := searchOf(s.Options, &StartPoint{SourceKey: s.SourceKey, Stream: s.Stream}, nil) // a run may have ended since the search
+	if err := now.readLedger(ctx, false); err != nil {
+		return nil, err
+	}
+	err := now.readPositions(ctx)
+	return slices.DeleteFunc(unknown, func(p checkpoint.TargetPosition) bool { return isKnown(now.positions, p) }), err
 }
 
 // isKnown reports whether the history of any position has the run that a target names.

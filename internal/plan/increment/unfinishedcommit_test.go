@@ -19,7 +19,7 @@ func (s *site) commitRows(c settings, newest string) string {
 	s.must(err)
 	defer release()
 	p.Increment.Rows = 1
-	s.must(s.root.Of(o.Spec).Record(s.t.Context(), o.Spec.Name, p, *p.Increment))
+	s.must(PlannedPosition{Spec: o.Spec, Root: s.root, Plan: p}.Record(s.t.Context(), p, *p.Increment))
 	return o.Run
 }
 

@@ -172,7 +172,7 @@ func (h *History) markOf(ctx context.Context, t table, writer plugins.Writer) (c
 	if filled == "" {
 		return mark, err
 	}
-	mark.Gap = fmt.Sprintf("%s is not empty, but this state folder has no position for it under the job name %s", filled, h.o.Spec.Name)
+	mark.Gap = fmt.Sprintf("%s is not empty, but neither its ledger nor this state folder has a position for it under the job name %s", filled, h.o.Spec.Name)
 	if isOld {
 		return mark, refusal(plugins.ReasonPosition, oldStartHint, "the job could lose changes, or write them twice: %s", mark.Gap)
 	}

@@ -17,7 +17,7 @@
 //	none of its rows can be visible     it is fenced, and its changes are read again
 //	otherwise                           the old run must be resumed, or the table has a gap
 //
-// Capture also compares the position with the record of each target, to notice a restore (targetposition.go).
+// The ledger of a target has the position (ledger.go). Capture also compares the position with the record of each target, to notice a restore (targetposition.go).
 //
 // A history has no audit, so it misses what neither the log nor the catalog shows:
 //

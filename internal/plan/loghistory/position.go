@@ -10,18 +10,6 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-func (h *History) load(ctx context.Context) error {
-	position, err := h.o.Root.LogPosition(ctx, h.o.Spec.Name, h.SourceKey())
-	if err == nil {
-		h.position = position
-	}
-	return err
-}
-
-func (h *History) store(ctx context.Context) error {
-	return h.o.Root.SetLogPosition(ctx, h.o.Spec.Name, h.SourceKey(), h.position)
-}
-
 // loadOwn refuses a log range after which another run has begun.
 func (h *History) loadOwn(ctx context.Context, w *changelog.LogRange) error {
 	if err := h.load(ctx); err != nil || h.position.Token == w.Token {

@@ -28,7 +28,7 @@ func datasetOf(plugin any) string {
 // announce notes that this history writes the target of a table, unless it has done so before.
 func (h *History) announce(ctx context.Context, t table, writer plugins.Writer, known string) (dataset string, _ error) {
 	dataset = datasetOf(writer)
-	if dataset == "" || dataset == known {
+	if dataset == "" || dataset == known && !h.isFromLedger {
 		return dataset, nil
 	}
 	return dataset, h.o.Root.PutHistoryWriter(ctx, dataset, checkpoint.HistoryWriter{Job: h.o.Spec.Name, SourceKey: h.SourceKey(), Table: t.name})
@@ -78,7 +78,7 @@ func (s *Standings) load(ctx context.Context, root checkpoint.Root, writer check
 	if known, ok := s.loaded[writer]; ok {
 		return known, nil
 	}
-	if now.position, err = root.LogPosition(ctx, writer.Job, writer.SourceKey); err != nil {
+	if now.position, err = root.LogPosition(ctx, writer.Job, writer.SourceKey); checkpoint.IgnoreDamage(err) != nil {
 		return now, err
 	}
 	if run := now.position.Begun; run != "" {

@@ -34,6 +34,9 @@ type History struct {
 	o        Options
 	tables   []table
 	position *checkpoint.LogPosition
+	// home is nil until the ledgers have been asked. isFromLedger says that the state folder did not have the position.
+	home         *home
+	isFromLedger bool
 	// hasBegun says that this process has compared the position with the targets. It is false in a resumed run.
 	hasBegun bool
 }

@@ -26,7 +26,7 @@ func TargetPosition(spec *job.Spec, registry *plugins.Registry, root checkpoint.
 // inTarget returns the key of the table's position in the record, and the file that notes it.
 func (t table) inTarget(root checkpoint.Root) (checkpoint.TargetPosition, checkpoint.StoredPositionFile) {
 	key := checkpoint.Digest(job.ID(t.spec.Name), cmp.Or(t.settings.HistoryName, "default"), t.sourceName)
-	return checkpoint.TargetPosition{Job: key}, root.Of(t.spec).StoredPositionFile(t.spec.Name, "history "+key, nil)
+	return checkpoint.TargetPosition{Job: key}, root.Of(t.spec).StoredPositionFile(t.spec.Name, "history "+key)
 }
 
 func (h *History) findInTarget(ctx context.Context, t table, writer plugins.Writer) (*tablesync.Appends, tablesync.AppendsFound, error) {
@@ -35,7 +35,11 @@ func (h *History) findInTarget(ctx context.Context, t table, writer plugins.Writ
 		return nil, tablesync.AppendsFound{}, err
 	}
 	key, file := t.inTarget(h.o.Root)
-	found, err := appends.Find(ctx, key, file)
+	accepted, err := file.Read(ctx)
+	if err != nil {
+		return nil, tablesync.AppendsFound{}, err
+	}
+	found, err := appends.Find(ctx, key, accepted)
 	return appends, found, err
 }
 

@@ -2,7 +2,6 @@ package checkpoint
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -24,7 +23,7 @@ type begunRuns struct {
 
 // BegunRuns returns the runs that have begun to add visible rows above a position. None of them has moved it.
 func (r Root) BegunRuns(ctx context.Context, name string, p Position) ([]string, error) {
-	begun, err := get[begunRuns](ctx, r.streamFolder(name, p.Stream.SourceKey, p.Stream), begunRunsName)
+	begun, err := getUnlessDamaged[begunRuns](ctx, r.streamFolder(name, p.Stream.SourceKey, p.Stream), begunRunsName)
 	if err != nil || begun.Location != p.Location {
 		return nil, ignoreAbsent(err)
 	}
@@ -36,7 +35,7 @@ func (r Root) BegunRuns(ctx context.Context, name string, p Position) ([]string,
 func (r Root) AddBegunRun(ctx context.Context, name string, plan *job.Plan) error {
 	location := plan.PositionBefore()
 	runs, err := r.BegunRuns(ctx, name, Position{Location: location, Stream: plan.Stream})
-	if err != nil && !errors.Is(err, ErrCorrupt) {
+	if err != nil {
 		return err
 	}
 	if len(runs) >= maxBegunRuns || slices.Contains(runs, plan.Run) {

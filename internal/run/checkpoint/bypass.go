@@ -24,7 +24,7 @@ func (r Root) NoteBypass(ctx context.Context, name string, p Position, run strin
 
 // BypassedBy returns the run that has bypassed a position since its last change; "" if there is none.
 func (r Root) BypassedBy(ctx context.Context, name string, p Position) (string, error) {
-	b, err := get[bypass](ctx, r.streamFolder(name, p.Stream.SourceKey, p.Stream), bypassName)
+	b, err := getUnlessDamaged[bypass](ctx, r.streamFolder(name, p.Stream.SourceKey, p.Stream), bypassName)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}

@@ -330,17 +330,17 @@ func TestPutInPlace(t *testing.T) {
 
 func TestPosition(t *testing.T) {
 	root := Root{FS: mem.New(mem.Options{}), Dir: "/weft"}
-	if p, err := root.Position(t.Context(), "Orders/1", "a"); err != nil || !reflect.DeepEqual(p, Position{}) {
+	if p, err := root.StreamPosition(t.Context(), "Orders/1", "a", nil); err != nil || !reflect.DeepEqual(p, Position{}) {
 		t.Errorf("position before the first run: %+v, %v", p, err)
 	}
 	for _, want := range []Position{{Location: "10", Run: "r1"}, {Location: "20", Run: "r2"}} {
 		if err := root.SetPosition(t.Context(), "Orders/1", "a", want); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := root.Position(t.Context(), "Orders/1", "a"); err != nil || !reflect.DeepEqual(got, want) {
+		if got, err := root.StreamPosition(t.Context(), "Orders/1", "a", nil); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("position %+v, %v; want %+v", got, err, want)
 		}
-		if got, err := root.Position(t.Context(), "Orders/1", "b"); err != nil || !reflect.DeepEqual(got, Position{}) {
+		if got, err := root.StreamPosition(t.Context(), "Orders/1", "b", nil); err != nil || !reflect.DeepEqual(got, Position{}) {
 			t.Errorf("position in something else: %+v, %v", got, err)
 		}
 	}

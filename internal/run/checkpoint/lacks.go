@@ -17,7 +17,7 @@ type reportedLacks struct {
 // A further schema is no news: the user knows that the job leaves schemas out, and other applications add theirs at any time.
 func (r Root) MarkKnownLacks(ctx context.Context, name string, list []job.Lack) (hadList bool, _ error) {
 	f, file := r.entryOf(missingObjectStore, name)
-	before, err := get[reportedLacks](ctx, f, file)
+	before, err := getUnlessDamaged[reportedLacks](ctx, f, file)
 	hadList = err == nil
 	if !hadList { // a damaged file is replaced
 		before = new(reportedLacks)

@@ -3,9 +3,7 @@ package checkpoint
 import (
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
-	"io/fs"
 	"path"
 	"time"
 
@@ -17,8 +15,15 @@ import (
 // logPositionName is a file in jobs/<job>/<source>/. Only the run that has Root.Hold for this source writes it.
 const logPositionName = "log.json"
 
-// LogPosition is where the next run of a history starts.
+// LogPosition is where the next run of a history starts. A ledger has it, and the state folder keeps what its own runs have
+// stored; see package loghistory.
 type LogPosition struct {
+	// ID is random, and tells two histories of one name apart. Number counts the changes of the position. Both are zero if they
+	// are unknown.
+	ID     string `json:"id,omitempty"`
+	Number int64  `json:"number,omitempty"`
+	// Home is the table whose target has the position in its ledger.
+	Home string `json:"home,omitempty"`
 	// Consumer is the name under which the job reads the log.
 	Consumer string `json:"consumer"`
 	// Token is that of the only window that may be written.
@@ -37,13 +42,13 @@ type LogPosition struct {
 	Marks map[string]changelog.Mark `json:"marks"`
 }
 
-// LogPosition returns the position of a history. A new one has no marks.
+// LogPosition returns the position of a history. A new one has no marks, and neither has the one that comes with an error.
 func (r Root) LogPosition(ctx context.Context, name, sourceKey string) (*LogPosition, error) {
 	p, err := get[LogPosition](ctx, r.positions(name, sourceKey), logPositionName)
-	if errors.Is(err, fs.ErrNotExist) {
-		return &LogPosition{Marks: map[string]changelog.Mark{}}, nil
+	if err != nil {
+		return &LogPosition{Marks: map[string]changelog.Mark{}}, ignoreAbsent(err)
 	}
-	return p, err
+	return p, nil
 }
 
 // SetLogPosition replaces the position of a history.
@@ -65,7 +70,7 @@ func (r Root) historyWriter(dataset string) (Folder, string) {
 // HistoryWriter returns what PutHistoryWriter has stored last.
 func (r Root) HistoryWriter(ctx context.Context, dataset string) (_ HistoryWriter, isKnown bool, _ error) {
 	f, file := r.historyWriter(dataset)
-	w, err := get[HistoryWriter](ctx, f, file)
+	w, err := getUnlessDamaged[HistoryWriter](ctx, f, file)
 	if err != nil {
 		return HistoryWriter{}, false, ignoreAbsent(err)
 	}
@@ -79,4 +84,9 @@ func (r Root) PutHistoryWriter(ctx context.Context, dataset string, w HistoryWri
 		return err
 	}
 	return f.put(ctx, file, w)
+}
+
+// MoveLogPositionAside keeps a damaged position of a history for a person.
+func (r Root) MoveLogPositionAside(ctx context.Context, name, sourceKey string) error {
+	return r.positions(name, sourceKey).moveAside(ctx, logPositionName)
 }

@@ -43,7 +43,7 @@ type Notified struct {
 // Of several jobs with one name and different routes, the first one keeps that name.
 func (r Root) Notices(ctx context.Context, name, route string) (_ Notices, storedAs string, _ error) {
 	f, file := r.entryOf(noticeStore, name)
-	n, err := get[Notices](ctx, f, file)
+	n, err := getUnlessDamaged[Notices](ctx, f, file)
 	switch {
 	case err != nil:
 		return Notices{Route: route}, name, ignoreAbsent(err)

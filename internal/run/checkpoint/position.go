@@ -1,6 +1,7 @@
 package checkpoint
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,15 +15,12 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Position is where the next run of an incremental job starts. A job has one for each
-// stream that its runs read:
+// Position is where the next run of an incremental job starts. A job has one for each stream that its runs read. The ledger
+// of the target has them; see package increment. The state folder has those that its own runs have stored last:
 //
 //	jobs/<job>/<source>/streams/<id>/position.json   of one stream
 //	jobs/<job>/<source>/streams/<id>/owner/          the run that reads it; see package hold
-//	jobs/<job>/<source>/position.json                the one that was set last, without its history
-//
-// The last file is the only one of a position without a stream, and the next commit of any stream replaces that position.
-// It also tells other jobs the source in one small read; see NewestPositions.
+//	jobs/<job>/<source>/position.json                a position without a stream. The next commit of any stream replaces it
 //
 // A job with many tables has tables/<job>/<table>/ in the place of jobs/<job>/.
 type Position struct {
@@ -40,6 +38,15 @@ type Position struct {
 	KnownRows *job.KnownRows `json:"known_rows,omitempty"`
 	// Table is the table of a job with many tables.
 	Table string `json:"table,omitempty"`
+	// Accepted is the last stamp that the record of the target has accepted; nil if there is none.
+	Accepted *StoredPosition `json:"accepted,omitempty"`
+}
+
+// positionFile is the content of positionName.
+type positionFile struct {
+	Position
+	// IsWhole is false if Position.Accepted is in a StoredPositionFile beside it.
+	IsWhole bool `json:"whole,omitempty"`
 }
 
 const (
@@ -104,71 +111,72 @@ func (r Root) streamFolder(name, sourceKey string, s *job.Stream) Folder {
 	return f
 }
 
-// Position returns the position that was set last for any stream, or the zero value.
-func (r Root) Position(ctx context.Context, name, sourceKey string) (Position, error) {
-	return r.position(ctx, name, r.positions(name, sourceKey))
-}
-
 func (r Root) position(ctx context.Context, name string, f Folder) (Position, error) {
-	p, err := get[Position](ctx, f, positionName)
+	p, err := get[positionFile](ctx, f, positionName)
 	if errors.Is(err, fs.ErrNotExist) {
 		return Position{}, nil
 	}
 	if err != nil {
 		return Position{}, fmt.Errorf("read position of job %s: %w", name, err)
 	}
-	return *p, nil
+	if !p.IsWhole && p.Stream != nil {
+		p.Accepted, err = StoredPositionFile{f}.Read(ctx)
+	}
+	return p.Position, err
 }
 
-// Positions returns the positions of all streams. One without a stream comes first, until a commit has replaced it.
+// Positions returns the positions of all streams of a source. One without a stream comes first, until a commit has replaced it.
+// With ErrCorrupt it returns the positions that are intact.
 func (r Root) Positions(ctx context.Context, name, sourceKey string) ([]Position, error) {
-	newest, err := r.Position(ctx, name, sourceKey)
+	source := r.positions(name, sourceKey)
+	streams, err := r.streams(ctx, name, source.Dir)
+	if IgnoreDamage(err) != nil {
+		return nil, err
+	}
+	unknown, unknownErr := r.position(ctx, name, source)
+	if unknown.Stream == nil && unknown.Location != "" {
+		streams = slices.Insert(streams, 0, unknown)
+	} else if len(streams) > 0 { // the file may only repeat one of them
+		unknownErr = IgnoreDamage(unknownErr)
+	}
+	return streams, cmp.Or(unknownErr, err)
+}
+
+// streams returns the intact positions in the folder of a source.
+func (r Root) streams(ctx context.Context, name, dir string) (list []Position, damage error) {
+	dir = path.Join(dir, streamsName)
+	ids, err := r.names(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
-	var list []Position
-	if newest.Stream == nil && newest.Location != "" {
-		list = append(list, newest)
-	}
-	streams, err := r.streams(ctx, name, r.positions(name, sourceKey).Dir)
-	return append(list, streams...), err
-}
-
-func (r Root) streams(ctx context.Context, name, dir string) ([]Position, error) {
-	dir = path.Join(dir, streamsName)
-	entries, err := r.FS.List(ctx, dir)
-	if err != nil {
-		return nil, ignoreAbsent(err)
-	}
-	var list []Position
-	for _, e := range entries {
-		p, err := r.position(ctx, name, Folder{FS: r.FS, Dir: path.Join(dir, e.Name)})
-		if err != nil {
+	for _, id := range ids {
+		p, err := r.position(ctx, name, Folder{FS: r.FS, Dir: path.Join(dir, id)})
+		if IgnoreDamage(err) != nil {
 			return nil, err
 		}
-		if p.Stream != nil {
+		if damage = cmp.Or(damage, err); p.Stream != nil {
 			list = append(list, p)
 		}
 	}
-	return list, nil
+	return list, damage
 }
 
-// AllPositions returns a job's positions for all sources, except those without a stream.
-func (r Root) AllPositions(ctx context.Context, name string) ([]Position, error) {
+// AllPositions returns a job's positions for all sources, except those without a stream. With ErrCorrupt it returns the
+// positions that are intact.
+func (r Root) AllPositions(ctx context.Context, name string) (all []Position, damage error) {
 	dir := r.jobDir(name)
-	entries, err := r.FS.List(ctx, dir)
+	sources, err := r.names(ctx, dir)
 	if err != nil {
-		return nil, ignoreAbsent(err)
+		return nil, err
 	}
-	var all []Position
-	for _, e := range entries {
-		list, err := r.streams(ctx, name, path.Join(dir, e.Name))
-		if err != nil {
+	for _, source := range sources {
+		list, err := r.streams(ctx, name, path.Join(dir, source))
+		if IgnoreDamage(err) != nil {
 			return nil, err
 		}
-		all = append(all, list...)
+		all, damage = append(all, list...), cmp.Or(damage, err)
 	}
-	return all, nil
+	return all, damage
 }
 
 // Jobs returns the names of the folders of all jobs that have positions. Each can stand for the name of its job.
@@ -176,67 +184,27 @@ func (r Root) Jobs(ctx context.Context) (names []string, err error) {
 	return r.names(ctx, r.jobsDir())
 }
 
-// NewestPositions returns the position that was set last for each source of a job.
-func (r Root) NewestPositions(ctx context.Context, name string) (list []Position, err error) {
-	dir := r.jobDir(name)
-	entries, err := r.FS.List(ctx, dir)
-	for _, e := range entries {
-		p, err := r.position(ctx, name, Folder{FS: r.FS, Dir: path.Join(dir, e.Name)})
+// FirstPositions returns one position for each source of a job. So a run finds out in a few calls what another job reads.
+func (r Root) FirstPositions(ctx context.Context, name string) (list []Position, _ error) {
+	sources, err := r.names(ctx, r.jobDir(name))
+	for _, source := range sources {
+		dir := path.Join(r.jobDir(name), source, streamsName)
+		ids, err := r.names(ctx, dir)
 		if err != nil {
 			return nil, err
 		}
-		if p.Location != "" {
-			list = append(list, p)
+		for _, id := range ids {
+			p, err := r.position(ctx, name, Folder{FS: r.FS, Dir: path.Join(dir, id)})
+			if IgnoreDamage(err) != nil {
+				return nil, err
+			}
+			if p.Stream != nil {
+				list = append(list, p)
+				break
+			}
 		}
 	}
-	return list, ignoreAbsent(err)
-}
-
-// ErrOvertaken: another run of an incremental job has moved the rows of this one.
-var ErrOvertaken error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("they include the rows of this run"),
-	Hint: "nothing more was written; do not resume this run, the next run of the job continues from there. If this run has deleted a day from the target, run that day again with a new run id"}
-
-// OvertakenBy returns ErrOvertaken with the run that has moved the rows of a job up to a location.
-func OvertakenBy(run, name, location string) error {
-	return fmt.Errorf("run %s has moved the rows of job %s up to %s: %w", run, name, location, ErrOvertaken)
-}
-
-// Overtaken returns ErrOvertaken if another run has advanced the position since this
-// incremental run was planned. It ignores a position that this run has set, or that was
-// deleted.
-func (r Root) Overtaken(ctx context.Context, name string, p *job.Plan) error {
-	if p.Until == "" {
-		return nil
-	}
-	now, err := r.StreamPosition(ctx, name, p.SourceKey, p.Stream)
-	if err != nil {
-		return err
-	}
-	return now.overtakes(name, p)
-}
-
-// IsOvertakenBeforeItsMove is Overtaken for a run whose commit has begun. It is true only if the run has certainly not moved
-// the position. That is the first step of a commit, so the target has none of its staged rows.
-func (r Root) IsOvertakenBeforeItsMove(ctx context.Context, name string, p *job.Plan) (bool, error) {
-	if p.Until == "" || p.Increment == nil {
-		return false, nil
-	}
-	now, err := r.StreamPosition(ctx, name, p.SourceKey, p.Stream)
-	if err != nil || len(now.History) == 0 {
-		return false, err
-	}
-	mayHaveMoved := slices.ContainsFunc(now.History, func(n job.Increment) bool {
-		mayHideRun := n.Kind == job.EarlierRuns || n.Kind == job.SetByHand
-		return (n.Run == p.Run || mayHideRun) && !n.Planned.Before(p.Created)
-	})
-	return !mayHaveMoved && now.overtakes(name, p) != nil, nil
-}
-
-func (p Position) overtakes(name string, plan *job.Plan) error {
-	if p.Run == plan.Run || p.Run == "" || p.Location == plan.PositionBefore() || plan.Increment != nil && plan.Increment.KeepsPosition {
-		return nil
-	}
-	return fmt.Errorf("resume run %s: %w", plan.Run, OvertakenBy(p.Run, name, p.Location))
+	return list, err
 }
 
 // StreamPosition returns the position of a stream, or the zero value.
@@ -244,15 +212,12 @@ func (r Root) StreamPosition(ctx context.Context, name, sourceKey string, s *job
 	return r.position(ctx, name, r.streamFolder(name, sourceKey, s))
 }
 
-// SetPosition replaces the position of a stream, and the one that was set last. It may be repeated.
+// SetPosition replaces the position of a stream, and that without a stream. It may be repeated.
 func (r Root) SetPosition(ctx context.Context, name, sourceKey string, p Position) error {
-	if p.Stream != nil {
-		if err := r.setPosition(ctx, name, r.streamFolder(name, sourceKey, p.Stream), p); err != nil || r.Table != "" {
-			return err
-		}
+	if err := r.setPosition(ctx, name, r.streamFolder(name, sourceKey, p.Stream), p); err != nil || p.Stream == nil || r.Table != "" {
+		return err
 	}
-	p.History, p.Recorded, p.KnownRows = nil, false, nil
-	return r.setPosition(ctx, name, r.positions(name, sourceKey), p)
+	return ignoreAbsent(r.FS.Remove(ctx, path.Join(r.positions(name, sourceKey).Dir, positionName)))
 }
 
 func (r Root) setPosition(ctx context.Context, name string, f Folder, p Position) error {
@@ -260,14 +225,17 @@ func (r Root) setPosition(ctx context.Context, name string, f Folder, p Position
 		return fmt.Errorf("set position of job %s: %w", name, err)
 	}
 	p.Table = r.Table
-	return f.put(ctx, positionName, &p)
+	return f.put(ctx, positionName, &positionFile{Position: p, IsWhole: true})
 }
 
-// BeginStream stores the start position of a run that holds its stream. This is needed if
-// the stream is new, or if its history is unknown.
+// BeginStream stores the start position of a run that holds its stream, unless the folder has that already. It moves a damaged
+// file aside.
 func (r Root) BeginStream(ctx context.Context, name, sourceKey string, p Position) error {
 	f := r.streamFolder(name, sourceKey, p.Stream)
 	known, err := r.position(ctx, name, f)
+	if errors.Is(err, ErrCorrupt) {
+		err = f.moveAside(ctx, positionName)
+	}
 	if err != nil {
 		return err
 	}
@@ -277,7 +245,29 @@ func (r Root) BeginStream(ctx context.Context, name, sourceKey string, p Positio
 		}
 		p.Run, p.Stream = known.Run, known.Stream
 	}
+
 	return r.setPosition(ctx, name, f, p)
+}
+
+// MoveDamagedPositionsAside lets an operator replace the positions of a job that cannot be read.
+func (r Root) MoveDamagedPositionsAside(ctx context.Context, name string) error {
+	sources, err := r.names(ctx, r.jobDir(name))
+	for _, source := range sources {
+		dirs := []string{path.Join(r.jobDir(name), source)}
+		ids, err := r.names(ctx, path.Join(dirs[0], streamsName))
+		if err != nil {
+			return err
+		}
+		for _, id := range ids {
+			dirs = append(dirs, path.Join(dirs[0], streamsName, id))
+		}
+		for _, dir := range dirs {
+			if _, err := getUnlessDamaged[positionFile](ctx, Folder{FS: r.FS, Dir: dir}, positionName); ignoreAbsent(err) != nil {
+				return err
+			}
+		}
+	}
+	return err
 }
 
 // Hold makes a run the only one that reads a stream. The error has the reason

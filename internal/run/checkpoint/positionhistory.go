@@ -1,7 +1,9 @@
 package checkpoint
 
 import (
-	"context"
+	"cmp"
+	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -11,42 +13,48 @@ import (
 // maxPositionHistory limits the entries of a position. One entry of the kind job.EarlierRuns stands for older runs.
 const maxPositionHistory = 500
 
-// Record adds a run to the history of its position, and moves the position to the end of its range. It may
-// be repeated. It returns ErrOvertaken if another run has moved the position first.
-func (r Root) Record(ctx context.Context, name string, plan *job.Plan, done job.Increment) error {
-	p, err := r.StreamPosition(ctx, name, plan.SourceKey, plan.Stream)
-	if err != nil {
-		return err
-	}
-	if p.Stream != nil && !p.Recorded { // a run that keeps no history has moved it since
-		return p.overtakes(name, plan)
-	}
-	isRecorded := slices.ContainsFunc(p.History, func(n job.Increment) bool { return n.Run == done.Run && n.Planned.Equal(done.Planned) })
-	if isRecorded && (p.Run != done.Run || done.KeepsPosition) {
+// ErrOvertaken: another run of an incremental job has moved the rows of this one.
+var ErrOvertaken error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("they include the rows of this run"),
+	Hint: "nothing more was written; do not resume this run, the next run of the job continues from there. If this run has deleted a day from the target, run that day again with a new run id"}
+
+// OvertakenBy returns ErrOvertaken with the run that has moved the rows of a job up to a location.
+func OvertakenBy(run, name, location string) error {
+	return fmt.Errorf("run %s has moved the rows of job %s up to %s: %w", run, name, location, ErrOvertaken)
+}
+
+// Overtakes returns ErrOvertaken if another run has moved the position since a run of a job was planned. It ignores a position
+// that this run has set, or that was deleted.
+func (p Position) Overtakes(name string, plan *job.Plan) error {
+	if p.Run == plan.Run || p.Run == "" || p.Location == plan.PositionBefore() || plan.Increment != nil && plan.Increment.KeepsPosition {
 		return nil
 	}
-	if !isRecorded {
-		if err := p.overtakes(name, plan); err != nil {
-			return err
-		}
-		p.Append(done)
-		if !done.KeepsPosition {
-			p.Location, p.Run, p.Stream = done.Until, done.Run, plan.Stream
-		}
-		if plan.KnownRows != nil {
-			p.KnownRows = new(*plan.KnownRows)
-			p.KnownRows.Run, p.KnownRows.Planned = done.Run, done.Planned
-		} else if p.KnownRows != nil && p.KnownRows.Until != p.Location {
-			p.KnownRows = nil
-		}
+	return fmt.Errorf("resume run %s: %w", plan.Run, OvertakenBy(p.Run, name, p.Location))
+}
+
+// Record adds a run to the history, and moves the position to the end of its range. It may be repeated. It returns ErrOvertaken
+// if another run has moved the position first.
+func (p *Position) Record(name string, plan *job.Plan, done job.Increment) error {
+	if p.Stream != nil && !p.Recorded { // a run that keeps no history has moved it since
+		return p.Overtakes(name, plan)
 	}
-	if p.Stream == nil { // the position was deleted
-		p.Stream = plan.Stream
+	if slices.ContainsFunc(p.History, func(n job.Increment) bool { return n.Run == done.Run && n.Planned.Equal(done.Planned) }) {
+		return nil
 	}
-	if done.KeepsPosition {
-		return r.setPosition(ctx, name, r.streamFolder(name, plan.SourceKey, p.Stream), p)
+	if err := p.Overtakes(name, plan); err != nil {
+		return err
 	}
-	return r.SetPosition(ctx, name, plan.SourceKey, p)
+	p.Append(done)
+	if !done.KeepsPosition {
+		p.Location, p.Run, p.Stream = done.Until, done.Run, plan.Stream
+	}
+	if plan.KnownRows != nil {
+		p.KnownRows = new(*plan.KnownRows)
+		p.KnownRows.Run, p.KnownRows.Planned = done.Run, done.Planned
+	} else if p.KnownRows != nil && p.KnownRows.Until != p.Location {
+		p.KnownRows = nil
+	}
+	p.Stream = cmp.Or(p.Stream, plan.Stream) // the position may have been deleted
+	return nil
 }
 
 // Newest returns the number of the newest entry of the history; 0 if there is none.

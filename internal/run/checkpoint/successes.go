@@ -19,7 +19,7 @@ type Successes struct {
 // Successes returns what PutSuccesses has stored last for a job, or the zero value.
 func (r Root) Successes(ctx context.Context, name string) (Successes, error) {
 	f, file := r.entryOf(successStore, name)
-	s, err := get[Successes](ctx, f, file)
+	s, err := getUnlessDamaged[Successes](ctx, f, file)
 	if err != nil {
 		return Successes{}, ignoreAbsent(err)
 	}

@@ -125,7 +125,7 @@ func (f Folder) specOfTable(ctx context.Context, parent Folder) (*job.Spec, erro
 // KnownTables returns the sorted names that PutKnownTables has stored last; nil if there are none.
 func (r Root) KnownTables(ctx context.Context, name string) ([]string, error) {
 	f, file := r.entryOf(knownTablesStore, name)
-	names, err := get[[]string](ctx, f, file)
+	names, err := getUnlessDamaged[[]string](ctx, f, file)
 	if err != nil {
 		return nil, ignoreAbsent(err)
 	}

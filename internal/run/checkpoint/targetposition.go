@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // TargetPosition names the last run of an incremental job or a history that has added rows to a target. The record of
@@ -47,7 +46,7 @@ func (p TargetPosition) HasRunOf(other TargetPosition) bool {
 	return p.Run == other.Run && p.Planned.Equal(other.Planned)
 }
 
-// StoredPosition is the copy that the state folder keeps of the last TargetPosition that a target has accepted.
+// StoredPosition is the last TargetPosition that a target has accepted. A record that is older shows a restore.
 type StoredPosition struct {
 	TargetPosition
 	// Target is a digest of the place of the record.
@@ -59,14 +58,14 @@ const storedPositionName = "target.json"
 // StoredPositionFile is the file with a StoredPosition.
 type StoredPositionFile struct{ folder Folder }
 
-// StoredPositionFile returns the file beside a position. stream is nil for a history.
-func (r Root) StoredPositionFile(name, sourceKey string, stream *job.Stream) StoredPositionFile {
-	return StoredPositionFile{r.streamFolder(name, sourceKey, stream)}
+// StoredPositionFile returns the file of one table of a history.
+func (r Root) StoredPositionFile(name, key string) StoredPositionFile {
+	return StoredPositionFile{r.positions(name, key)}
 }
 
 // Read returns nil if no target has accepted a position.
 func (f StoredPositionFile) Read(ctx context.Context) (*StoredPosition, error) {
-	p, err := get[StoredPosition](ctx, f.folder, storedPositionName)
+	p, err := getUnlessDamaged[StoredPosition](ctx, f.folder, storedPositionName)
 	if err != nil {
 		return nil, ignoreAbsent(err)
 	}

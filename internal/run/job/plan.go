@@ -170,8 +170,8 @@ type Stream struct {
 	ServerIDs []string `json:"server_ids,omitempty"`
 	// FirstServers are the servers of Source in the first run of the position. It is nil if they have the same addresses now.
 	FirstServers [][]string `json:"first_servers,omitempty"`
-	// TargetID is a digest of the plugins.Site of Target. It is empty if that has not named itself, or has no ledger.
-	TargetID string `json:"target_id,omitempty"`
+	// LedgerText names the text of the ledger that has the position. If it is empty, the other fields give that name.
+	LedgerText string `json:"ledger_text,omitempty"`
 	// SourceKey is that of the plan; empty if it is unknown.
 	SourceKey string `json:"grows,omitempty"`
 	// Shared is the location of a position whose stream was unknown, if this stream
