@@ -66,7 +66,11 @@ func (l *manyTables) result(final sched.Finish, log *changelog.Report) *job.Resu
 	if r.State == job.StateSucceeded && sum.Verify != "off" && sum.Verify != "" {
 		r.Verify, r.VerifyNote, r.Hash = sum.Verify, sum.VerifyNote, fmt.Sprintf("%016x", t.summary.hash)
 	}
-	if r.ExitCode == job.ExitUsage && (r.RowsRead > 0 || t.summary.succeeded > 0 || r.ObjectChanges.HasAny()) { // ExitUsage promises that nothing was changed
+	mayHaveWritten := r.RowsRead > 0 || t.summary.succeeded > 0
+	if r.Reason == plugins.ReasonMassDelete { // a comparison has read all rows before it can tell, and a log has read none
+		mayHaveWritten = slices.ContainsFunc(r.Tables, mayHaveChanged)
+	}
+	if r.ExitCode == job.ExitUsage && (mayHaveWritten || r.ObjectChanges.HasAny()) { // ExitUsage promises that nothing was changed
 		r.ExitCode = job.ExitFailed
 	}
 	m.feed.AddStreamed(r, t.summary.hash)
@@ -75,6 +79,15 @@ func (l *manyTables) result(final sched.Finish, log *changelog.Report) *job.Resu
 	}
 	slices.Sort(r.Outputs)
 	return r
+}
+
+// mayHaveChanged is false for a table that was refused before its first change, and for a sync that has found its table equal.
+func mayHaveChanged(t job.TableResult) bool {
+	if t.State != job.StateSucceeded {
+		return t.RowsRead > 0 && t.ExitCode != job.ExitUsage
+	}
+	c := t.Changes
+	return c == nil && !t.IsIdle || c != nil && c.Inserted+c.Updated+c.Deleted > 0 || t.SchemaChanges != nil && len(t.SchemaChanges.Steps) > 0
 }
 
 // addStreamed adds what the stream has done to the result of one table. The observer has not heard yet of a table that

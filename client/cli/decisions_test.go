@@ -28,7 +28,7 @@ func TestHintsOfGuardsWorkInEachCommand(t *testing.T) {
 			s.execInTarget("CREATE TABLE orders (id int PRIMARY KEY, note text, total numeric(8,2))", "INSERT INTO orders VALUES (-1)")
 			follow("--take-over", 1, "E3031")
 			s.exec("DELETE FROM orders WHERE id > 1200")
-			follow("--allow-mass-delete", 1, "E3030")
+			follow("--allow-mass-delete", 2, "E3030")
 			s.has("SELECT count(*) FROM orders", "1200")
 			s.exec("DELETE FROM orders")
 			s.weft("run", job).want(t, 2, "E3030")
