@@ -19,6 +19,7 @@ func (m *Master) end(ctx context.Context) (r *job.Result, err error) {
 	isStored, isReplaced := false, m.final.Failure.Reason == plugins.ReasonFenced
 	if err = replacedError(m.o.Run, *m.final); err == nil {
 		r = m.result(ctx)
+		m.postQuestions(ctx, r)
 		awaitTimeline := m.timeline.end(ctx, r)
 		isStored, err = m.journal.StoreResult(ctx, m.o.Spec, m.o.Log, r)
 		awaitTimeline()
@@ -33,11 +34,18 @@ func (m *Master) end(ctx context.Context) (r *job.Result, err error) {
 
 // replacedError returns an error that wraps ErrNotCurrent if a run has ended because its master was replaced.
 func replacedError(run string, final sched.Finish) error {
-	if final.Failure.Reason != plugins.ReasonFenced {
+	why := final.Failure
+	if why.Reason != plugins.ReasonFenced {
 		return nil
 	}
-	return fmt.Errorf("run %s: %s: %w", run, final.Failure.Cause, ErrNotCurrent)
+	return &plugins.Error{Class: plugins.Permanent, Reason: why.Reason, Op: "run " + run, Err: fencedError(why.Cause), Hint: why.Hint, Advice: why.Advice}
 }
+
+// fencedError is ErrNotCurrent in the words of its cause, which may also be a folder that somebody has removed.
+type fencedError string
+
+func (e fencedError) Error() string { return string(e) }
+func (fencedError) Unwrap() error   { return ErrNotCurrent }
 
 func (m *Master) result(ctx context.Context) *job.Result {
 	r := m.layout.result(*m.final, m.feed.Report(ctx, m.Snapshot().Stream))

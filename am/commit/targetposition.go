@@ -13,7 +13,7 @@ type TargetPosition struct {
 	// Appends is nil if the run keeps none.
 	Appends  *tablesync.Appends
 	Position checkpoint.TargetPosition
-	// Note stores what the record has accepted.
+	// Note stores what the record has accepted. It is nil for the stamp of a ledger.
 	Note func(context.Context, checkpoint.StoredPosition) error
 }
 
@@ -30,7 +30,7 @@ func storePosition(ctx context.Context, o Options, c *checkpoint.Commit, step fu
 // finish is the last step of a commit.
 func (p TargetPosition) finish(ctx context.Context) error {
 	accepted, err := p.Appends.Finish(ctx, p.Position)
-	if accepted == nil {
+	if accepted == nil || p.Note == nil {
 		return err
 	}
 	return p.Note(ctx, *accepted)

@@ -84,6 +84,15 @@ and WEFT_TARGET_PASSWORD. After a failure, weft resume RUN continues the copy.`,
   weft copy shop dwh/staging/ --exclude 'tmp_*' --with indexes --save shop.json`,
 	}
 	f.complete(e, cmd)
+	f.addCopyFlags()
+	cmd.Flags().AddFlagSet(f.ofJob)
+	cmd.Flags().BoolVar(&f.allowsMassDelete, "allow-mass-delete", false, massDeleteUsage)
+	cmd.Flags().BoolVar(&f.takesOver, "take-over", false, "let --replace --partition KEY=VALUE replace the rows that another table has loaded there")
+	return cmd
+}
+
+// addCopyFlags adds the flags of a job that weft sync lacks.
+func (f *copyFlags) addCopyFlags() {
 	f.ofJob.StringVar(&f.History, "history", "", "add each change in the source's log as a row; the `START` is copy, now, or mergeable for --current")
 	f.addCurrentFlag()
 	f.ofJob.BoolVar(&f.NewFiles, "new-files", false, "load only the files of a folder or a pattern that the target has not got; each is loaded once")
@@ -93,10 +102,6 @@ and WEFT_TARGET_PASSWORD. After a failure, weft resume RUN continues the copy.`,
 	f.ofJob.Lookup("history").NoOptDefVal = "copy"
 	f.ofJob.Lookup("data-only").Hidden = true // it is accepted only so that the error can name weft sync
 	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if a history would lack changes: fail (default), restart or skip")
-	cmd.Flags().AddFlagSet(f.ofJob)
-	cmd.Flags().BoolVar(&f.allowsMassDelete, "allow-mass-delete", false, massDeleteUsage)
-	cmd.Flags().BoolVar(&f.takesOver, "take-over", false, "let --replace --partition KEY=VALUE replace the rows that another table has loaded there")
-	return cmd
 }
 
 func (f *copyFlags) addCurrentFlag() {

@@ -14,17 +14,19 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/weft-hadoop/weft/client/internal/apierror"
 	"github.com/weft-hadoop/weft/client/internal/backend"
 	"github.com/weft-hadoop/weft/client/internal/jobload"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/position"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
 // positionFlags are the flags of the commands below `weft position`.
 type positionFlags struct {
-	jobFlags
 	stateDir string
 	cluster  string
 	at       string
@@ -35,8 +37,10 @@ func newPositionCommand(e *env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "position",
 		Short: "Show and set where incremental jobs continue",
-		Long: `An incremental job keeps a position: the newest value that it has read. weft run keeps its
-positions in --state-dir, weft submit in the staging folder of the cluster (--cluster).
+		Long: `An incremental job keeps a position: the newest value that it has read. The ledger of the
+target has it, so these commands work on any machine. Name the job by its file, or by
+SOURCE and TARGET with the flags of weft copy. If a target has no ledger, weft run keeps its
+positions in --state-dir, and weft submit in the staging folder of the cluster (--cluster).
 
 In a job with many tables each table has its own position. set and reset then need --table.`,
 		Example: "  weft position list\n  weft position show orders.json -p day=2026-03-01\n  weft position set orders.json --at 4711 --cluster",
@@ -45,43 +49,66 @@ In a job with many tables each table has its own position. set and reset then ne
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	var f positionFlags
-	list := &cobra.Command{Use: "list [JOB NAME]", Short: "List the positions of all jobs, or of one", Args: args(cobra.MaximumNArgs(1)),
-		Example: "  weft position list\n  weft position list orders --cluster",
+	var ofList copyFlags
+	list := &cobra.Command{Use: "list [JOB NAME | SOURCE TARGET]", Short: "List the positions that this machine knows, or those of a target",
+		Args:    args(cobra.MaximumNArgs(2)),
+		Example: "  weft position list\n  weft position list orders --cluster\n  weft position list shop/events dwh/event_archive",
 		RunE: func(cmd *cobra.Command, names []string) error {
 			on, err := f.backend(cmd, e.client)
 			if err != nil {
 				return err
 			}
-			return e.listPositions(cmd.Context(), on, names, f.table)
+			var rows []position.Position
+			if len(names) == 2 {
+				rows, err = e.positionsOfTarget(cmd, &ofList, names, f.table)
+			} else {
+				rows, err = position.List(cmd.Context(), e.client, on, names...)
+			}
+			if err != nil {
+				return err
+			}
+			return e.listPositions(rows, pick.If(len(names) == 2, "", f.table))
 		}}
 	addTableFlag(list, &f.table)
+	ofList.addCopyFlagsTo(list)
 	onJob := func(use, short, example string, do func(context.Context, operation.Backend, *jobload.Job) error) *cobra.Command {
-		sub := &cobra.Command{Use: use, Short: short, Example: "  weft position " + example, Args: oneArg(jobName), RunE: func(cmd *cobra.Command, list []string) error {
+		var ofJob copyFlags
+		sub := &cobra.Command{Use: use, Short: short, Example: "  weft position " + example, RunE: func(cmd *cobra.Command, list []string) error {
 			if cmd.Name() == "set" && f.at == "" {
 				return usage(cmd, errors.New("--at names the value after which the next run starts"))
 			}
 			on, err := f.backend(cmd, e.client)
+			if err == nil && len(list) == 2 && ofJob.Incremental == "" {
+				err = e.takeOnlyPosition(cmd, &ofJob, list, f.table)
+			}
 			if err != nil {
 				return err
 			}
-			j, err := e.loadJob(cmd, list[0], &f.jobFlags)
+			j, err := e.loadJobOrCopy(cmd, &ofJob, list, f.table)
 			if err != nil {
 				return err
 			}
-			return do(cmd.Context(), on, j.WithTable(f.table))
+			return do(cmd.Context(), on, j)
 		}}
-		f.addFileFlags(sub)
+		sub.Args = func(cmd *cobra.Command, list []string) error {
+			if len(list) == 2 {
+				return nil
+			}
+			return oneArg(jobName)(cmd, list)
+		}
+		ofJob.job.addFileFlags(sub)
 		addTableFlag(sub, &f.table)
+		ofJob.addCopyFlagsTo(sub)
 		return sub
 	}
 	move := func(ctx context.Context, on operation.Backend, j *jobload.Job) error {
 		return e.setPosition(ctx, on, j, f.at)
 	}
-	set := onJob("set JOB --at VALUE", "Let the next run of a job start after a value", "set orders.json --at 4711", move)
+	set := onJob("set {JOB | SOURCE TARGET} --at VALUE", "Let the next run of a job start after a value", "set orders.json --at 4711", move)
 	set.Flags().StringVar(&f.at, "at", "", "a `VALUE` of increColumn, written like startLocation")
 	cmd.AddCommand(list, set,
-		onJob("show JOB", "Show where the next run of a job starts, and the history of its position", "show orders.json -p day=2026-03-01", e.showPosition),
-		onJob("reset JOB", "Let the next run of a job start at startLocation, or with all rows", "reset orders.json --cluster", move))
+		onJob("show {JOB | SOURCE TARGET}", "Show where the next run of a job starts, and the history of its position", "show orders.json -p day=2026-03-01", e.showPosition),
+		onJob("reset {JOB | SOURCE TARGET}", "Let the next run of a job start at startLocation, or with all rows", "reset orders.json --cluster", move))
 	cmd.PersistentFlags().StringVar(&f.stateDir, "state-dir", "", "folder for the state of runs (default ~/.weft)")
 	cmd.PersistentFlags().StringVar(&f.cluster, clusterFlag, "", "use the positions of weft submit, in the staging folder; --cluster=kubernetes names the cluster")
 	cmd.PersistentFlags().Lookup(clusterFlag).NoOptDefVal = "true"
@@ -99,9 +126,33 @@ func (f *positionFlags) backend(cmd *cobra.Command, c *operation.Env) (operation
 	return c.Cluster(), nil
 }
 
-func (e *env) listPositions(ctx context.Context, on operation.Backend, jobs []string, table string) error {
-	rows, err := position.List(ctx, e.client, on, jobs...)
-	if err == nil && table != "" {
+func (e *env) positionsOfTarget(cmd *cobra.Command, f *copyFlags, locations []string, table string) ([]position.Position, error) {
+	j, err := e.loadJobOrCopy(cmd, f, locations, table)
+	if err != nil {
+		return nil, err
+	}
+	return position.ListOfTarget(cmd.Context(), e.client, j)
+}
+
+// takeOnlyPosition completes the flags of a copy whose target has just one position, unless that has a condition.
+func (e *env) takeOnlyPosition(cmd *cobra.Command, f *copyFlags, locations []string, table string) error {
+	rows, err := e.positionsOfTarget(cmd, f, locations, table)
+	if err != nil {
+		return err
+	}
+	if len(rows) != 1 || rows[0].Condition != "" {
+		return apierror.Usage("find the position", "add the flags of the weft copy, such as --incremental and --where. weft position list SOURCE TARGET shows the positions",
+			"the locations do not tell the job, and the ledger of the target has %s", phrase.Plural(len(rows), "position"))
+	}
+	err = errors.Join(cmd.Flags().Set("incremental", rows[0].Column), cmd.Flags().Set("name", rows[0].Job))
+	if rows[0].IsNamed && err == nil {
+		err = cmd.Flags().Set("reader", "positionName="+rows[0].Position)
+	}
+	return err
+}
+
+func (e *env) listPositions(rows []position.Position, table string) (err error) {
+	if table != "" {
 		rows = slices.DeleteFunc(rows, func(r position.Position) bool { return r.Table == "" })
 		rows, err = backend.SelectTables(rows, table, func(r position.Position) string { return r.Table })
 	}

@@ -29,6 +29,7 @@ type nativeSetting struct {
 	LoadedFiles  *string              `json:"loadedFiles" level:"advanced" values:"refuse,skip,reload,replace" default:"refuse" doc:"What newFiles does with a loaded file that has changed or moved, or whose target was emptied."`
 	MinFileAge   *jsonconfig.Duration `json:"minFileAge" level:"advanced" doc:"With newFiles, a file waits until it has not been written for this time, such as 10m. Default: it waits only while it grows."`
 	CurrentRows  *bool                `json:"currentRows" level:"advanced" doc:"The source is a mergeable history, of which only the current rows are read."`
+	LocalLedger  *bool                `json:"allowLocalLedger" level:"advanced" doc:"The state folder keeps the ledger if the account may not keep it in the target. All runs of the job then need that folder. Without this setting, the first append that needs a ledger asks."`
 	MergeKeys    *bool                `json:"mergeDuplicateKeys" level:"advanced" doc:"An upsert keeps any one of several rows with the same key. Without this setting, weft searches a source without a matching unique key for such rows, and refuses the run if it finds some."`
 	Rebuild      []string             `json:"rebuild" level:"advanced" doc:"The tables that a sync or a replacing copy builds anew from their source; * for all."`
 	Prune        *bool                `json:"prune" level:"advanced" doc:"Drops the tables and columns that weft has created, and that the source has lost."`
@@ -183,6 +184,7 @@ func (l *loader) ownKeys(shape *nativeSetting) {
 	set(&s.MinFileAge, shape.MinFileAge)
 	set(&s.CurrentRows, shape.CurrentRows)
 	set(&s.MergeDuplicateKeys, shape.MergeKeys)
+	set(&s.AllowLocalLedger, shape.LocalLedger)
 	s.Rebuild, s.Subset = shape.Rebuild, shape.Subset
 	set(&s.Prune, shape.Prune)
 	set(&s.RequireEmptyTarget, shape.RequireEmpty)

@@ -15,7 +15,8 @@ import (
 // LedgerFolder is the Name of the Store with the ledger.
 const LedgerFolder = ".weft-ledger"
 
-// Store is a ledger.Store in a hidden folder of a table. Snapshots would expire, and remove_orphan_files skips such folders.
+// Store is a ledger.Store in a hidden folder of a table. Snapshots would expire. The remove_orphan_files of Spark skips such
+// folders, but that of Trino does not.
 type Store struct {
 	Files Files
 	Name  string
@@ -72,4 +73,17 @@ func (s *Store) Put(ctx context.Context, name, text string, revision int64) erro
 		return err
 	}
 	return folder.Put(ctx, name, text, revision)
+}
+
+// FindPerishable is ledger.Home.FindPerishable.
+func (s *Store) FindPerishable(ctx context.Context) (*ledger.Perishable, error) {
+	folder, err := s.folder(ctx)
+	if errors.Is(err, ledger.ErrNotPrepared) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	names, err := folder.Names(ctx)
+	return &ledger.Perishable{Names: names}, err
 }

@@ -66,6 +66,10 @@ func (h *Head) FindAnswer(q question.Question, series, part string, now time.Tim
 // PutAnswer adds an answer. It ends the earlier ones to the same question.
 func (h *Head) PutAnswer(newest Answer) {
 	h.Number++
+	h.IsIncomplete = h.IsIncomplete && newest.Kind != question.LostLedger
+	h.closeQuestions(func(q OpenQuestion) bool {
+		return q.Kind == newest.Kind && q.Series == newest.Series && q.Part == newest.Part
+	})
 	newest.Number = h.Number
 	kept, ended := []Answer{newest}, 0
 	for _, a := range h.Answers {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/question"
 )
 
 // Decide says what a run may do to its target. The first row that matches counts.
@@ -39,6 +41,8 @@ import (
 //	the rows of this append, added by a run that began later      Refuse
 //	the rows of the date of this append, added by another run     Refuse
 //	a new file of this plan, in its list of loaded files          Replan; ReadAgain if the plan has begun
+//	nothing, because the account may not keep it in the target    Refuse if the load needs the earlier ones
+//	less than the stamp with the rows says                        Refuse if the load needs the earlier ones
 //	anything, and the target shows a commit that has stopped      Refuse
 //	the same append, stopped after the last step of its commit    Refuse
 //	these files in its last load, and the run has no chosen id    Refuse
@@ -55,7 +59,7 @@ func Decide(r Request, f Facts) Verdict {
 	v := Verdict{Action: Proceed}
 	rules := []func() *Verdict{d.lostCommit, d.committedBefore, d.replacedRows, d.replacedCommit, d.begunElsewhere, d.newerRows,
 		d.otherSource, d.oldSnapshot, d.earlierTry, d.otherLoads, d.failedAppend, d.laterAppend, d.appendedDate, d.filesLoadedSince,
-		d.stoppedCommit, d.unrecordedAppend, d.sameFiles, d.silentLoad}
+		d.lostLedger, d.stoppedCommit, d.unrecordedAppend, d.sameFiles, d.silentLoad}
 	switch r.Step {
 	case AtCheck:
 		rules = []func() *Verdict{d.objection, d.stoppedCommit}
@@ -246,7 +250,7 @@ func (d *decision) committedBefore() *Verdict {
 	case !d.IsNewPlan:
 		return d.replan()
 	case d.hasNewKey():
-		mayDouble := d.AddsRows() && !d.IsIncremental && !d.AcceptsDeleted
+		mayDouble := d.AddsRows() && !d.IsIncremental && !d.Permits(question.RepeatedRun)
 		if mayDouble && d.ask(WouldDouble, e) {
 			return refuse(Doubles, e)
 		}
@@ -299,7 +303,7 @@ func (d *decision) replacer() *Load {
 func (d *decision) replacedRows() *Verdict {
 	e := d.stored
 	isResumed := d.Step == AtBegin && (d.hasStoredPlan() || d.isForeign())
-	if !isResumed || e.State != Open || !e.IsDirect || !e.AddsRows() || d.AcceptsDeleted {
+	if !isResumed || e.State != Open || !e.IsDirect || !e.AddsRows() || d.Permits(question.RepeatedRun) {
 		return nil
 	}
 	if replacer := d.replacer(); replacer != nil && d.hasVisibleRows(e) {
@@ -401,7 +405,7 @@ func (d *decision) newerLoad() *Load {
 		}
 		return l.isNewerThan(&d.Load)
 	}
-	if other := d.findLast(func(l *Load) bool { return !d.hasSourceOf(l) && isNewer(l) }); other != nil && !d.AllowsOlder {
+	if other := d.findLast(func(l *Load) bool { return !d.hasSourceOf(l) && isNewer(l) }); other != nil && !d.Permits(question.OlderLoad) {
 		return other
 	}
 	return d.findLast(func(l *Load) bool { return d.hasSourceOf(l) && isNewer(l) })
@@ -457,7 +461,7 @@ func (d *decision) earlierTry() *Verdict {
 		return &Verdict{Action: ReadAgain, Reason: Ended, Other: e}
 	case d.Step == AtCommit && d.Holder != nil && e.Holder == nil:
 		return refuse(Revoked, e)
-	case d.Mode != Upsert || d.IsNewPlan || d.State == Committing || d.AllowsOlder:
+	case d.Mode != Upsert || d.IsNewPlan || d.State == Committing || d.Permits(question.OlderLoad):
 		return nil
 	}
 	// An older day may have overwritten the rows that this one had written before it stopped.
@@ -490,7 +494,7 @@ func (d *decision) otherLoads() *Verdict {
 // sameScope lets one load at a time change the rows of a scope. Loads with staged rows may read side by side.
 func (d *decision) sameScope(other *Load) *Verdict {
 	ordersItself := d.Mode == Sync || other.Mode == Sync // by the record of the target
-	isExempt := d.AllowsOlder && d.Mode == Upsert && !d.hasSourceOf(other)
+	isExempt := d.Permits(question.OlderLoad) && d.Mode == Upsert && !d.hasSourceOf(other)
 	hasWritten := d.IsDirect && d.State == Committing
 	if ordersItself || isExempt || hasWritten {
 		return nil

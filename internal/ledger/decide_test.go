@@ -63,10 +63,12 @@ func (w *world) play(words, job []string) (verdicts string) {
 	case "is-emptied":
 		w.visible = nil
 	case "is-backed-up":
-		w.backup = &world{head: w.head, visible: slices.Clone(w.visible)}
+		w.backup = &world{head: w.head, visible: slices.Clone(w.visible), stamp: w.stamp}
 	case "is-restored":
 		w.head = w.backup.head
-		w.visible = w.backup.visible
+		w.visible, w.stamp = w.backup.visible, w.backup.stamp
+	case "gets-its-old-ledger":
+		w.head = w.backup.head
 	case "loses-its-ledger":
 		w.head = Head{}
 	case "leaves-a-mark":

@@ -1,6 +1,10 @@
 package ledger
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/support/question"
+)
 
 // RowDoubler is a writer that may add rows at once, and stores no checkpoints that would show them to another run.
 type RowDoubler interface {
@@ -39,7 +43,7 @@ func (d *decision) unrecordedAppend() *Verdict {
 // sameFiles keeps a new run from adding the files of the last load again. That may be the retry of a run that was killed after
 // its commit. A run id of the user's choice says that the load is another one.
 func (d *decision) sameFiles() *Verdict {
-	if d.Files == "" || d.IsNamed || d.AllowsSameFiles || d.Step != AtBegin || d.stored != nil || d.HasCommit {
+	if d.Files == "" || d.IsNamed || d.Permits(question.SecondCopy) || d.Step != AtBegin || d.stored != nil || d.HasCommit {
 		return nil
 	}
 	last := d.findLast(func(l *Load) bool { return l.Part == d.Part && l.State != Aborted && !l.IsUntouched })
@@ -75,7 +79,7 @@ func (d *decision) laterAppend() *Verdict {
 	if !d.AddsWholeSource || d.Mode != Append {
 		return nil
 	}
-	if d.Step != AtBegin || d.HasCommit || d.AcceptsDeleted {
+	if d.Step != AtBegin || d.HasCommit || d.Permits(question.RepeatedRun) {
 		return nil
 	}
 	if d.stored != nil && d.stored.State == Committed { // the rules of --again have admitted it
@@ -97,7 +101,7 @@ func (d *decision) laterAppend() *Verdict {
 func (d *decision) replacedCommit() *Verdict {
 	e := d.stored
 	isStopped := d.Step == AtBegin && e != nil && e.State == Committing && !e.IsDirect
-	if !d.AddsWholeSource || !isStopped || d.AcceptsDeleted {
+	if !d.AddsWholeSource || !isStopped || d.Permits(question.RepeatedRun) {
 		return nil
 	}
 	replacer := d.replacer()

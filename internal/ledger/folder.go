@@ -87,6 +87,17 @@ func (f Folder) Put(ctx context.Context, name, text string, revision int64) (err
 	return f.Explain(ctx, "write", err)
 }
 
+// Names returns the names of all texts.
+func (f Folder) Names(ctx context.Context) (names []string, _ error) {
+	entries, err := f.list(ctx, f.Dir)
+	for _, e := range entries {
+		if name, isText := strings.CutPrefix(e.Name, "."); isText && e.Dir {
+			names = append(names, name)
+		}
+	}
+	return names, f.Explain(ctx, "read", err)
+}
+
 // list takes a missing folder for empty.
 func (f Folder) list(ctx context.Context, dir string) ([]fsys.Info, error) {
 	entries, err := f.FS.List(ctx, dir)

@@ -1,7 +1,9 @@
 package ledger
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"slices"
 	"time"
@@ -32,6 +34,8 @@ type Ledger struct {
 // Head has the recent loads of a ledger.
 type Head struct {
 	Format int `json:"format"`
+	// ID is random. It tells this ledger from one that was lost. It is empty until the first change.
+	ID string `json:"id,omitempty"`
 	// Number counts the changes. It orders them without a clock.
 	Number int64 `json:"number"`
 	// Loads are in the order of their last changes.
@@ -45,6 +49,11 @@ type Head struct {
 	Memories []Memory `json:"memories,omitempty"`
 	// Answers begin with the newest.
 	Answers []Answer `json:"answers,omitempty"`
+	// Questions are those that wait for an answer, the newest first.
+	Questions []OpenQuestion `json:"questions,omitempty"`
+	// Refreshed is when Ledger.Refresh has last written all texts. IsIncomplete says that it has missed one.
+	Refreshed    time.Time `json:"refreshed,omitzero"`
+	IsIncomplete bool      `json:"incomplete,omitempty"`
 
 	revision int64
 }
@@ -77,6 +86,7 @@ func (l Ledger) Read(ctx context.Context) (*Head, error) {
 
 // Write replaces the head that Read has returned. It returns ErrChanged if another run was faster.
 func (l Ledger) Write(ctx context.Context, h *Head) error {
+	h.ID = cmp.Or(h.ID, rand.Text()[:12])
 	if err := l.archive(ctx, h.takeOldLoads(), h); err != nil {
 		return err
 	}
@@ -139,6 +149,9 @@ func Put(ctx context.Context, s Store, name string, value any, revision int64) e
 func (h *Head) Put(load Load, now time.Time) {
 	h.Number++
 	h.HasCopies = h.HasCopies || load.Mode != Sync || load.Part != ""
+	if load.State == Committed {
+		h.closeQuestions(func(q OpenQuestion) bool { return q.Series == load.Series && q.Part == load.Part })
+	}
 	load.Number = h.Number
 	load.Changed = now.UTC()
 	isReplaced := func(old Load) bool { return old.ID == load.ID && old.State != Committed }

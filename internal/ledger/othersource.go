@@ -1,6 +1,10 @@
 package ledger
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/support/question"
+)
 
 // Two jobs may load tables of the same name from two databases into one target. The second must not replace a day of the first.
 
@@ -32,7 +36,7 @@ func addedKey(part string) string { return Digest("added", part) }
 // otherSource keeps a load from replacing the rows that a part has from another table. Tables whose names differ only in a
 // date are one source.
 func (d *decision) otherSource() *Verdict {
-	if d.Source == nil || d.Mode != Replace || d.TakesOver || d.HasCommit {
+	if d.Source == nil || d.Mode != Replace || d.Permits(question.ForeignRows) || d.HasCommit {
 		return nil
 	}
 	whole := []string{AllRowsOf(d.Part)}

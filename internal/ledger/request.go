@@ -1,6 +1,10 @@
 package ledger
 
-import "time"
+import (
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/question"
+)
 
 // Step is the moment at which a run asks.
 type Step int
@@ -51,9 +55,8 @@ type Request struct {
 	EqualReads []string
 	// DoublesRows says that such a job writes through a RowDoubler.
 	DoublesRows bool
-	// FileCount is the number of Load.Files. AllowsSameFiles says that a person wants their rows a second time.
-	FileCount       int64
-	AllowsSameFiles bool
+	// FileCount is the number of Load.Files.
+	FileCount int64
 	// AppendsDate says that a scheduler has started the run, that a date selects its rows, and that a second run would add them
 	// again. Loads from DateBegins or earlier are not of that date, although they may have the same settings.
 	AppendsDate bool
@@ -63,10 +66,13 @@ type Request struct {
 	IsLaterDay func(*Load) bool
 	// DeletesFirst says that the job deletes the rows of its earlier runs. It is set only for AtTask.
 	DeletesFirst bool
+	// NeedsEarlierLoads says that only the ledger keeps a native job from adding rows that the target has.
+	NeedsEarlierLoads bool
+
 	// CanAbortCommits says that the target can take the staged rows from a commit that has begun.
 	CanAbortCommits bool
-	// AllowsOlder, AcceptsDeleted and TakesOver are the flags --allow-older, --accept-deleted and --take-over.
-	AllowsOlder, AcceptsDeleted, TakesOver bool
+	// Permitted has the refusals that a person has lifted.
+	question.Permitted
 }
 
 // Facts are what Decide knows about the target.
@@ -76,6 +82,9 @@ type Facts struct {
 	Loads []Load
 	// HasArchive says that older loads have left the head. The archive has only those that a scheduler may repeat.
 	HasArchive bool
+	// IsIncomplete is that of the Head. IsClosed says that the state folder has the ledger only because the account may not keep
+	// it in the target.
+	IsIncomplete, IsClosed bool
 	// IsRolledBack says that Loads lack a committed load of the request's ID, because the target has undone it.
 	IsRolledBack bool
 	// HasLostCommit says that the target has undone the rows of the request's commit, which had stopped before its end.
@@ -126,6 +135,8 @@ const (
 	IsStaged QuestionKind = "is staged"
 	// HasLoadedFiles: the list of LoadedFiles has got a file of the plan, or any file since a plan that replaces its part.
 	HasLoadedFiles QuestionKind = "has loaded files"
+	// HasLostLoads: the ledger does not follow the Stamp of the target.
+	HasLostLoads QuestionKind = "has lost loads"
 	// HasStoppedCommit: the target shows a StoppedCommit of another plan. Facts.Stopped describes it.
 	HasStoppedCommit QuestionKind = "has a stopped commit"
 )
@@ -225,6 +236,10 @@ const (
 	Unrecorded Reason = "unrecorded"
 	// Forgotten: the ledger lacks the load, and has no older one. It was either deleted or restored.
 	Forgotten Reason = "forgotten"
+	// Lost: the target has rows of loads that its ledger does not know. Verdict.Other is nil.
+	Lost Reason = "lost"
+	// Closed: the account may not keep the ledger in the target. Verdict.Other is nil.
+	Closed Reason = "closed"
 )
 
 // Verdict is the answer of Decide.

@@ -1,6 +1,10 @@
 package ledger
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/weft-hadoop/weft/internal/support/question"
+)
 
 // This file has the rules of Decide about the tasks and the dates of schedulers. They do not ask which scheduler it is.
 
@@ -26,7 +30,7 @@ func (d *decision) endedTask() *Verdict {
 // appendedDate keeps a scheduled run from appending the rows of a date that another run has appended, as from a shell.
 // Only the last such load counts, and none before a replacement.
 func (d *decision) appendedDate() *Verdict {
-	if !d.AppendsDate || d.Step == AtCommit || d.HasCommit || d.AllowsOlder || d.AcceptsDeleted {
+	if !d.AppendsDate || d.Step == AtCommit || d.HasCommit || d.Permits(question.AppendedDate) {
 		return nil
 	}
 	last := d.findLast(func(l *Load) bool {

@@ -78,6 +78,8 @@ type Home struct {
 	// FindRolledBack, if not nil, returns the committed loads that the target has undone by going back to an earlier state
 	// without its ledger. It leaves out a load in doubt.
 	FindRolledBack func(context.Context, []Load) ([]Load, error)
+	// FindPerishable, if not nil, describes a store from which a cleaner may remove old texts. It returns nil if none may.
+	FindPerishable func(context.Context) (*Perishable, error)
 	// Checkpoints is nil unless the target stores the checkpoints of a direct load.
 	Checkpoints Checkpoints
 	// Database is nil unless the target is an SQL database.

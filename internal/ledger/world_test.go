@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/question"
 )
 
 // memoryStore is a Store that counts what is read and written.
@@ -52,6 +54,9 @@ type world struct {
 	backup *world
 	// marked is the run whose commit has left a mark in the target; "" if there is none.
 	marked string
+	// stamp lies with the rows; nil if no load has left one. isClosed says that the state folder has the ledger.
+	stamp    *Stamp
+	isClosed bool
 }
 
 // rows stands for those of one plan.
@@ -79,12 +84,14 @@ func (w *world) tick() time.Time {
 // configure applies words such as "replace reads=monday.csv" to a request.
 func (w *world) configure(r *Request, words []string) {
 	switches := map[string]*bool{"direct": &r.IsDirect, "doubles": &r.DoublesRows, "sqoop": &r.RefillsEmptied, "unnamed": &r.SupersedesTwins,
-		"database": &r.CanAbortCommits, "recorded": &r.WasRecorded, "allow-older": &r.AllowsOlder, "accept-deleted": &r.AcceptsDeleted,
-		"whole": &r.AddsWholeSource}
+		"database": &r.CanAbortCommits, "recorded": &r.WasRecorded, "whole": &r.AddsWholeSource, "stamps": &r.NeedsEarlierLoads,
+		"closed": &w.isClosed}
 	for _, word := range words {
 		switch key, value, _ := strings.Cut(word, "="); key {
 		case "copy", "append", "upsert", "replace", "sync":
 			r.Mode = Mode(key)
+		case "permits":
+			r.Permitted = r.With(question.Kind(value))
 		case "reads":
 			r.Reads = value
 		case "live":
@@ -186,6 +193,10 @@ func (w *world) finish(t *try) {
 	entry.State = Committed
 	entry.HasRows = true
 	w.head.Put(entry, w.tick())
+	w.head.ID = cmp.Or(w.head.ID, w.now.String())
+	if t.NeedsEarlierLoads {
+		w.stamp = new(w.head.Stamp())
+	}
 	t.isAlive = false
 }
 
@@ -200,6 +211,8 @@ func (w *world) answer(t *try, v Verdict) bool {
 		return !isAlive
 	case IsTargetEmpty:
 		return len(w.visible) == 0
+	case HasLostLoads:
+		return w.stamp != nil && !w.head.Stamp().Follows(*w.stamp)
 	case HasStoppedCommit:
 		return w.marked != ""
 	case IsStaged:
@@ -213,7 +226,8 @@ func (w *world) decide(t *try) Verdict {
 	if t.Writes != "masked" {
 		t.Saved = "plan"
 	}
-	facts := Facts{Now: w.tick(), Loads: w.head.Loads, Answers: map[Question]bool{}, Stopped: &StoppedCommit{Run: w.marked}}
+	facts := Facts{Now: w.tick(), Loads: w.head.Loads, Answers: map[Question]bool{}, Stopped: &StoppedCommit{Run: w.marked},
+		IsClosed: w.isClosed}
 	for {
 		v := Decide(t.Request, facts)
 		if v.Action != Ask {

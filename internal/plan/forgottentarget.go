@@ -26,7 +26,7 @@ import (
 // both files, they have the same columns, and the ledger knows no load into the second one.
 func refuseForgottenTarget(ctx context.Context, o Options, source withSource) error {
 	target := neighbourOfSource(o.Spec)
-	if target == "" || o.Root == nil || o.Spec.Setting.Decisions.TakeOver { // only a run can ask the ledger of a single file
+	if target == "" || o.Root == nil || o.Spec.Permits(question.ForeignRows) { // only a run can ask the ledger of a single file
 		return nil
 	}
 	if removal, err := o.Spec.Removal(o.Registry); removal.Extent == "" {

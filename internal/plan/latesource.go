@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -23,7 +24,7 @@ import (
 // needsPartition reports whether a run must be refused if its partition does not exist, because it would empty its target.
 // The jobs of FlinkX, DataX and Sqoop keep the result of their tool.
 func needsPartition(o Options, writer *abilities.Writer) (bool, error) {
-	if o.Spec.IsOfOtherTool() || o.Spec.Setting.Decisions.AllowMassDelete {
+	if o.Spec.IsOfOtherTool() || o.Spec.Permits(question.MassDelete) {
 		return false, nil
 	}
 	info := plugins.TargetInfoOf(writer)

@@ -21,7 +21,7 @@ import (
 // fills the new column in all rows, and a history treats a rename as a gap.
 func refuseRenamedColumns(ctx context.Context, o Options, s withSplits) error {
 	plan := s.Plan
-	if plan.SchemaChanges == nil || s.IsSync || plan.History != nil || o.Spec.Dialect != plugins.DialectNative || o.Spec.Setting.Decisions.HasNoRename {
+	if plan.SchemaChanges == nil || s.IsSync || plan.History != nil || o.Spec.Dialect != plugins.DialectNative || o.Spec.Permits(question.RenamedColumn) {
 		return nil
 	}
 	suspects := renames.Suspects(maps.Clone(plan.SchemaChanges.OldNames))

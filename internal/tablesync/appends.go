@@ -195,8 +195,9 @@ func (a *Appends) AddTo(ctx context.Context, ops []plugins.Op, p checkpoint.Targ
 }
 
 // Begin precedes the operations of a commit. It leaves a target without a record alone, because that may not exist yet.
+// The stamp of a ledger needs no such step.
 func (a *Appends) Begin(ctx context.Context, ops []plugins.Op, p checkpoint.TargetPosition) error {
-	if a == nil || len(ops) == 0 || ops[len(ops)-1].Record != nil {
+	if a == nil || len(ops) == 0 || ops[len(ops)-1].Record != nil || p.Ledger != "" {
 		return nil
 	}
 	p.IsUnfinished = true

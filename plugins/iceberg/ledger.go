@@ -13,7 +13,7 @@ var _ ledger.Keeper = (*writer)(nil)
 func (w *writer) LedgerHome(context.Context) (*ledger.Home, error) {
 	store := &ledgerStore{writer: w}
 	store.Store = lake.Store{Files: w.Files, Name: lake.LedgerFolder, FindTable: store.findTable}
-	return &ledger.Home{Store: store, CommitsLate: true, FindRolledBack: store.findRolledBack}, nil
+	return &ledger.Home{Store: store, CommitsLate: true, FindRolledBack: store.findRolledBack, FindPerishable: store.FindPerishable}, nil
 }
 
 // ledgerStore is in the location of the table, because the keys that a catalog gives out reach only that.

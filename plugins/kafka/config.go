@@ -186,6 +186,7 @@ type WriterConfig struct {
 	Compress           string   `json:"compress" level:"advanced" values:"snappy,lz4,zstd,gzip,none" doc:"The codec of the batches."`
 	MaxMessageBytes    int      `json:"maxMessageBytes" level:"advanced" range:"1024,67108864" doc:"The largest batch. A row that needs more is dirty."`
 	TransactionTimeout int      `json:"transactionTimeout" level:"advanced" range:"1,86400" doc:"Seconds after which the brokers abort an open unit."`
+	LedgerTopic        string   `json:"ledgerTopic" level:"advanced" doc:"The compacted topic in which weft records its loads. Default: _weft.TOPIC.ledger. Several jobs may share it."`
 	Schemas            bool     `json:"schemas" when:"format=debezium" level:"advanced" doc:"Puts the schema into each key and value, as schemas.enable of Kafka Connect does."`
 	NestedJSON         bool     `json:"nestedJson" when:"format!=text" level:"advanced" doc:"Writes the arrays of PostgreSQL as lists, and not as strings."`
 

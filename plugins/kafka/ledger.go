@@ -6,6 +6,8 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -15,6 +17,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -34,6 +37,8 @@ func ledgerTopicOf(topic string) string {
 	return ledgerPrefix + topic + ledgerSuffix
 }
 
+func (w *writer) ledgerTopic() string { return cmp.Or(w.config.LedgerTopic, ledgerTopicOf(w.Topic)) }
+
 func isLedgerTopic(name string) bool {
 	return strings.HasPrefix(name, ledgerPrefix) && strings.HasSuffix(name, ledgerSuffix)
 }
@@ -42,13 +47,14 @@ var _ ledger.Keeper = (*writer)(nil)
 
 // LedgerHome implements ledger.Keeper.
 func (w *writer) LedgerHome(context.Context) (*ledger.Home, error) {
-	return &ledger.Home{Store: w.ledgerStore(), Checkpoints: w}, nil
+	table := pick.If(w.config.LedgerTopic == "", "", w.Topic) // several targets may share a topic that the user has named
+	return &ledger.Home{Store: w.ledgerStore(), Table: table, Checkpoints: w, FindPerishable: w.ledgerStore().findPerishable}, nil
 }
 
 func (w *writer) ledgerStore() *ledgerStore {
 	if w.ledger == nil {
 		connection := *w.Connection
-		connection.Topic = ledgerTopicOf(w.Topic)
+		connection.Topic = w.ledgerTopic()
 		w.ledger = &ledgerStore{writer: w, session: session{Connection: &connection}}
 	}
 	return w.ledger
@@ -63,8 +69,8 @@ type ledgerStore struct {
 	topicID [16]byte
 	next    int64
 	texts   map[string]*ledgerText
-	// hasCheckedCleanup says that warnOfCleanup has been called.
-	hasCheckedCleanup bool
+	// hasLostRecords says that the topic no longer begins at the offset 0.
+	hasLostRecords bool
 }
 
 // ledgerText has the records of one name.
@@ -135,7 +141,7 @@ func (s *ledgerStore) Put(ctx context.Context, name, text string, revision int64
 	if t.revision != revision {
 		return ledger.ErrChanged
 	}
-	s.warnOfCleanup(ctx)
+
 	key := fmt.Sprint(name, " ", revision+1, " ", rand.Text()[:12])
 	offset, err := s.produce(ctx, &kgo.Record{Key: []byte(key), Value: append([]byte{}, text...)})
 	if err != nil {
@@ -186,17 +192,20 @@ func (s *ledgerStore) removeOthers(ctx context.Context, t *ledgerText) {
 	}
 }
 
-// warnOfCleanup looks once at a topic that an administrator may have created.
-func (s *ledgerStore) warnOfCleanup(ctx context.Context) {
-	log := s.writer.setup.Log
-	if s.hasCheckedCleanup || log == nil {
-		return
+// findPerishable looks at a topic that an administrator may have created with a retention.
+func (s *ledgerStore) findPerishable(ctx context.Context) (*ledger.Perishable, error) {
+	if exists, err := s.catchUp(ctx, 0); !exists || err != nil {
+		return nil, err
 	}
-	s.hasCheckedCleanup = true
 	settings, _ := s.settings(ctx, kmsg.ConfigResourceTypeTopic, s.Topic) // the account need not see them
-	if strings.Contains(settings["cleanup.policy"], "delete") && (settings["retention.ms"] != "-1" || settings["retention.bytes"] != "-1") {
+	deletes := strings.Contains(settings["cleanup.policy"], "delete") && (settings["retention.ms"] != "-1" || settings["retention.bytes"] != "-1")
+	if log := s.writer.setup.Log; deletes && log != nil {
 		log.Warn(s.subject()+" deletes old records, so it can forget loads and positions", "subject", "writer", "hint", "set its cleanup.policy to compact")
 	}
+	if !deletes && !s.hasLostRecords && settings["cleanup.policy"] != "" {
+		return nil, nil
+	}
+	return &ledger.Perishable{Names: slices.Sorted(maps.Keys(s.texts)), HasLostTexts: s.hasLostRecords}, nil
 }
 
 // describe reports a missing privilege unless the account may read and write the topic. Otherwise one step of a run could
@@ -258,7 +267,7 @@ func (s *ledgerStore) fetchAll(ctx context.Context, topic kmsg.MetadataResponseT
 			if err != nil {
 				return err
 			}
-			s.next, s.texts = first.of(0), nil
+			s.next, s.texts, s.hasLostRecords = first.of(0), nil, first.of(0) > 0
 			return kerr.OffsetNotAvailable
 		case err != nil || s.next >= max(end, atLeast):
 			return err

@@ -127,6 +127,7 @@ public class IcebergCatalog {
       case "rollback" -> table.manageSnapshots().setCurrentSnapshot(snapshotOf(first)).commit();
       case "expire" -> (first.isEmpty() ? table.expireSnapshots().expireOlderThan(Long.MAX_VALUE) : table.expireSnapshots().expireSnapshotId(snapshotOf(first))).commit();
       case "snapshots" -> table.snapshots().forEach(snapshot -> output.add("" + snapshot.snapshotId()));
+      case "location" -> output.add(table.location());
       case "filters" -> checkFilters();
       case "read" -> print(first.isEmpty() ? IcebergGenerics.read(table).build() : IcebergGenerics.read(table).useSnapshot(snapshotOf(first)).build());
       case "columns" -> {

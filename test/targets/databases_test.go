@@ -56,6 +56,10 @@ func sqlTable(t *testing.T, url string, db *sql.DB, table, listing string) *plac
 	return &place{url: url,
 		read: func() ([]row, error) { return unlessMissing(queryRows(t.Context(), db, "SELECT * FROM "+table)) },
 		list: func() ([]string, error) { return firstValues(queryRows(t.Context(), db, listing)) },
+		loseLedger: func() error {
+			_, err := db.ExecContext(t.Context(), "DELETE FROM _weft_checkpoint WHERE split = -2")
+			return err
+		},
 		dropDay: func(day string) error {
 			_, err := db.ExecContext(t.Context(), "DELETE FROM "+table+" WHERE "+dayColumn+" = '"+day+"'")
 			return err

@@ -13,6 +13,7 @@
 //	modes_test.go         the modes
 //	histories_test.go     overlaps, old days, restores and schema changes
 //	kills_test.go         the histories in which a run is killed and repeated
+//	memory_test.go          fresh machines, emptied state files and a lost ledger
 //	stoppedcommit_test.go a job without a run id that is killed in its commit
 //	day_test.go           the mode that loads one day by --partition, with its own histories
 //	values_test.go        the values that targets get wrong most often

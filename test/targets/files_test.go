@@ -98,9 +98,10 @@ func readLocal(t *testing.T, folder, format string) ([]row, error) {
 
 func localFolder(t *testing.T, url, folder, format string) *place {
 	return &place{url: url, flags: []string{"--format=" + format},
-		read: func() ([]row, error) { return readLocal(t, folder, format) },
-		list: func() ([]string, error) { return filepath.Glob(filepath.Dir(folder) + "/*") },
-		drop: func() error { return os.RemoveAll(folder) }}
+		read:       func() ([]row, error) { return readLocal(t, folder, format) },
+		list:       func() ([]string, error) { return filepath.Glob(filepath.Dir(folder) + "/*") },
+		drop:       func() error { return os.RemoveAll(folder) },
+		loseLedger: func() error { return os.RemoveAll(ledgerBeside(folder)) }}
 }
 
 func inFolder(format string, flags ...string) func(*testing.T, *site) schema {
@@ -148,18 +149,20 @@ func onFileServer(kind cluster.FileServerKind) func(*testing.T, *site) schema {
 
 func inBucket(t *testing.T, _ *site) schema {
 	bucket := dbrig.Shared.Bucket(t, cluster.MinIO)
+	remove := func(folder string) error {
+		keys, err := bucket.Keys(t.Context(), folder+"/")
+		for _, key := range keys {
+			err = errors.Join(err, bucket.Delete(t.Context(), key))
+		}
+		return err
+	}
 	return func(table string) *place {
 		return &place{url: "s3://" + bucket.Name + "/" + table, flags: []string{"--format=csv"}, env: bucket.Store.Environ(),
 			read: func() ([]row, error) {
 				return readFolder(t.Context(), compare.Objects{Bucket: bucket, Prefix: table + "/"}, "csv")
 			},
-			list: func() ([]string, error) { return bucket.Keys(t.Context(), "") },
-			drop: func() error {
-				keys, err := bucket.Keys(t.Context(), table+"/")
-				for _, key := range keys {
-					err = errors.Join(err, bucket.Delete(t.Context(), key))
-				}
-				return err
-			}}
+			list:       func() ([]string, error) { return bucket.Keys(t.Context(), "") },
+			drop:       func() error { return remove(table) },
+			loseLedger: func() error { return remove(ledgerBeside(table)) }}
 	}
 }

@@ -10,10 +10,13 @@ import (
 // mode, and a killed append into each kind of target. Add each cell that finds a fault, with the fault as a comment.
 var gate = map[string][]string{
 	"sqlite": {"append/kills", "copy/after a copy", "one day/column in the source",
-		"one day/other source",   // 0.8.0 replaced the day of another table in Hive
-		"increment/overlap",      // 0.7.0 let both runs add the same rows
-		"append/restored target", // 0.7.0 reported the old success of a lost night
-		"upsert/repeated key",    // 0.7.0 made one row of two
+		"one day/other source",                            // 0.8.0 replaced the day of another table in Hive
+		"increment/overlap",                               // 0.7.0 let both runs add the same rows
+		"append/restored target",                          // 0.7.0 reported the old success of a lost night
+		"increment/emptied state files",                   // 0.9.0 stopped for good at an empty position.json
+		"increment/killed amid its rows without a run id", // 0.9.0 was refused on a new machine
+		"append/lost ledger",                              // 0.9.0 added the rows of the run id again
+		"upsert/repeated key",                             // 0.7.0 made one row of two
 	},
 	"mariadb": {"append/kills", "CDC/columns", "one day/two days at once",
 		"increment/full load",                    // 0.7.0 added the rows of the full load again
@@ -26,7 +29,7 @@ var gate = map[string][]string{
 	"oracle":    {"append/kills"},
 	"sqlserver": {"append/kills"},
 
-	"csv": {"append/kills", "replace/two slots", "append/dropped target", "one day/empty day"},
+	"csv": {"append/kills", "replace/two slots", "append/dropped target", "one day/empty day", "append/emptied state files", "increment/fresh machines"},
 	"tsv": {"sync/values of MariaDB"},
 	"jsonl": {
 		"append/values of MariaDB", // 0.7.0 wrote the keys in lower case
@@ -50,7 +53,7 @@ var gate = map[string][]string{
 	},
 	"hive-partition":     {"replace/kills"},
 	"hive-transactional": {"append/kills"},
-	"iceberg":            {"append/kills", "one day/empty day"},
+	"iceberg":            {"append/kills", "one day/empty day", "append/lost ledger"},
 	"paimon": {"append/kills",
 		"upsert/old day", // the engine took an upsert at the commit for an append, and let old values win
 	},
@@ -82,7 +85,9 @@ var gate = map[string][]string{
 	"elasticsearch-keys": {"append/kills",
 		"upsert/values of PostgreSQL", // 0.7.0 kept the members that a JSON value had lost
 	},
-	"kafka": {"append/kills"},
+	"kafka": {"append/kills",
+		"increment/killed amid its rows without a run id", // 0.9.0 was refused in a new container
+	},
 }
 
 // shortTargets are those whose servers make test has.

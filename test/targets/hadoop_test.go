@@ -3,6 +3,7 @@ package targets
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -28,9 +29,10 @@ func inHDFS(t *testing.T, s *site) schema {
 		folder := parent + "/" + table
 		files := compare.WebHDFS{Base: h.ActiveNNWeb(), Path: folder, User: h.Superuser()}
 		return &place{url: "hdfs://" + folder, flags: []string{"--format=csv"}, env: h.ClientEnv(),
-			read: func() ([]row, error) { return readFolder(t.Context(), files, "csv") },
-			list: func() ([]string, error) { return h.List(t.Context(), parent) },
-			drop: func() error { return h.Remove(t.Context(), folder) }}
+			read:       func() ([]row, error) { return readFolder(t.Context(), files, "csv") },
+			list:       func() ([]string, error) { return h.List(t.Context(), parent) },
+			drop:       func() error { return h.Remove(t.Context(), folder) },
+			loseLedger: func() error { return h.Remove(t.Context(), ledgerBeside(folder)) }}
 	}
 }
 
@@ -74,6 +76,15 @@ func inHive(flags ...string) func(*testing.T, *site) schema {
 			}
 			return &place{url: url + "/" + table, flags: flags,
 				read: func() ([]row, error) { return unlessMissing(readHive(t.Context(), hive, name)) },
+				loseLedger: func() error {
+					described, err := hive.Query(t.Context(), "DESCRIBE FORMATTED "+name)
+					for _, line := range described {
+						if strings.HasPrefix(line[0], "Location:") {
+							_, err = hive.Query(t.Context(), "dfs -rm -r -skipTrash "+ledgerBeside(strings.TrimSpace(line[1])))
+						}
+					}
+					return err
+				},
 				list: func() ([]string, error) {
 					tables, err := hive.Query(t.Context(), "SHOW TABLES IN "+database)
 					return slices.Concat(tables...), err
@@ -146,6 +157,13 @@ func icebergTable(t *testing.T, catalog *cluster.Iceberg, database, name string)
 			return rows, err
 		},
 		list: func() ([]string, error) { return lookAt(t, url), nil },
+		loseLedger: func() error {
+			location, err := catalog.Script(t.Context(), table, "location")
+			if len(location) == 0 {
+				return err
+			}
+			return os.RemoveAll(strings.TrimPrefix(location[0], "file:") + "/.weft-ledger")
+		},
 		drop: func() error {
 			_, err := catalog.Script(t.Context(), table, "clear")
 			return err

@@ -43,7 +43,7 @@ var histories = []history{
 	{name: "dropped target", play: playDroppedTarget},
 	{name: "restored target", play: playRestoredTarget, applies: func(c cell, _ *site) bool { return c.target.isLocal && c.mode != firstCopy }},
 	{name: "after a copy", play: playAfterACopy, applies: func(c cell, _ *site) bool { return c.mode != increment }},
-	stoppedCommit,
+	stoppedCommit, killedInCron, freshMachines, emptiedStateFiles, lostLedger,
 	{name: "full load", play: playFullLoad, applies: func(c cell, _ *site) bool { return c.mode == increment && c.target.takes(replace) }},
 	{name: "columns", play: playColumns, applies: func(c cell, _ *site) bool { return c.mode != firstCopy }},
 }

@@ -66,9 +66,10 @@ func inPaimon(flags ...string) func(*testing.T, *site) schema {
 		return func(table string) *place {
 			folder := warehouse + "/shop.db/" + table
 			return &place{url: "paimon+file://" + warehouse + "/shop/" + table, flags: flags, folder: folder,
-				read: func() ([]row, error) { return readPaimon(t, folder) },
-				list: func() ([]string, error) { return filepath.Glob(warehouse + "/*/*") },
-				drop: func() error { return os.RemoveAll(folder) },
+				read:       func() ([]row, error) { return readPaimon(t, folder) },
+				list:       func() ([]string, error) { return filepath.Glob(warehouse + "/*/*") },
+				drop:       func() error { return os.RemoveAll(folder) },
+				loseLedger: func() error { return os.RemoveAll(folder + "/.weft-ledger") },
 				dropDay: func(day string) error {
 					_, err := askPaimon(t, folder, fmt.Sprintf("truncate %q, %q", dayColumn, day))
 					return err

@@ -19,6 +19,7 @@ const (
 	againElsewhere   step = "a run that has succeeded, with --again on another machine"
 	afterDrop        step = "the same run id after the target was dropped"
 	afterRestore     step = "the same run id after the target was restored"
+	afterLostLedger  step = "an append after the ledger was lost"
 	afterFullLoad    step = "an increment after a full load"
 	olderLoadOfADay  step = "an older load of a day after a newer one"
 	emptiedDay       step = "an empty source for a day that has rows"
@@ -79,6 +80,8 @@ var refusals = []refusal{
 	{step: againElsewhere, cells: `.*-keys/append`},
 	{againElsewhere, `.*/(copy|append)`, 1, "E7009", "would be duplicated"},
 	{afterDrop, `.*`, 1, "E7011", "--again"},
+	{step: afterLostLedger, cells: `.*-keys/.*`}, // it merges the rows
+	{afterLostLedger, `.*`, 1, "E7011", "was deleted or restored"},
 	{afterRestore, `.*/increment`, 2, "E7013", "weft position"},
 	{step: afterFullLoad, cells: `.*-keys/.*`}, // it merges the rows
 	{afterFullLoad, `.*`, 2, "E7013", "without moving the position"},

@@ -16,6 +16,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -39,6 +40,10 @@ func inClickHouse(flags ...string) func(*testing.T, *site) schema {
 				list: func() ([]string, error) {
 					lines, err := clickhouse.Query(t.Context(), database, "SHOW TABLES")
 					return strings.Fields(lines), err
+				},
+				loseLedger: func() error {
+					_, err := clickhouse.Query(t.Context(), database, "ALTER TABLE weft_tables DELETE WHERE id = 'ledger' SETTINGS mutations_sync = 1")
+					return err
 				},
 				dropDay: func(day string) error {
 					_, err := clickhouse.Query(t.Context(), database, "ALTER TABLE "+table+" DROP PARTITION '"+day+"'")
@@ -80,7 +85,11 @@ func mongoCollection(t *testing.T, url string, collection *mongo.Collection) *pl
 			return rows, nil
 		},
 		list: func() ([]string, error) { return collection.Database().ListCollectionNames(t.Context(), bson.D{}) },
-		drop: func() error { return collection.Drop(t.Context()) }}
+		drop: func() error { return collection.Drop(t.Context()) },
+		loseLedger: func() error {
+			_, err := collection.Database().Collection("weft_sync").DeleteMany(t.Context(), bson.M{"_id": bson.M{"$regex": `^ledger\$`}})
+			return err
+		}}
 }
 
 // rowOfDocument takes the columns of the key from _id.
@@ -137,7 +146,11 @@ func searchIndex(t *testing.T, search *cluster.Search, index string) *place {
 			lines, err := search.Call(t.Context(), "GET", "/_cat/indices?h=index", "")
 			return strings.Fields(lines), err
 		},
-		drop: func() error { return remove(t.Context()) }}
+		drop: func() error { return remove(t.Context()) },
+		loseLedger: func() error { // all cells share that index, so only the head goes
+			_, err := search.Call(t.Context(), "DELETE", "/weft-ledger/_doc/"+ledger.Ledger{Table: index[1:]}.HeadName(), "")
+			return err
+		}}
 }
 
 func inKafka(t *testing.T, _ *site) schema {
@@ -161,6 +174,15 @@ func kafkaTopic(t *testing.T, kafka *cluster.Kafka, topic string) *place {
 		list: func() ([]string, error) {
 			topics, err := admin.ListTopics(t.Context())
 			return topics.Names(), err
+		},
+		loseLedger: func() error { // as a retention does
+			name := "_weft." + topic + ".ledger"
+			_, err := admin.AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("delete")}}, name)
+			ends, listErr := admin.ListEndOffsets(t.Context(), name)
+			return errors.Join(err, listErr, cluster.Await(t.Context(), rig.Timeout, "the deletion of "+name, func(ctx context.Context) error {
+				deleted, err := admin.DeleteRecords(ctx, ends.Offsets())
+				return errors.Join(err, deleted.Error())
+			}))
 		},
 		drop: func() error {
 			_, err := admin.DeleteTopic(t.Context(), topic)

@@ -64,6 +64,8 @@ type place struct {
 	read func() ([]row, error)
 	// drop removes the place as its owner would. A table that weft cannot create is only emptied.
 	drop func() error
+	// loseLedger removes the ledger, and leaves the rows. Only the targets of losesLedger have it.
+	loseLedger func() error
 	// dropDay removes the rows of one day in the mode oneDay.
 	dropDay func(day string) error
 	// list returns the names of all objects beside the place, also hidden ones.

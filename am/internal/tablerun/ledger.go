@@ -48,6 +48,8 @@ type load struct {
 	last *ledger.Load
 	// isOpen says that the ledger has the entry of this master, and that the entry is unfinished.
 	isOpen bool
+	// stamp is that of the head with the newest state of the entry.
+	stamp ledger.Stamp
 	// isCommitted says that the entry needs no further change.
 	isCommitted bool
 	// hasOwnRows is Verdict.HasOwnRows of the newest decision.
@@ -92,6 +94,9 @@ func (r *Run) consultLedger(ctx context.Context, state *checkpoint.State) error 
 		if l.target, err = jobledger.Open(ctx, r.ledgerOptions(), r.committer); l.target != nil {
 			l.head, err = l.target.Read(ctx)
 		}
+		if l.target != nil && err == nil {
+			l.head, err = l.target.Refresh(ctx, l.head)
+		}
 		return err
 	})
 	if err != nil || l.target == nil {
@@ -116,7 +121,7 @@ func (r *Run) consultLedger(ctx context.Context, state *checkpoint.State) error 
 	}
 	l.target.AskForReceipt(&l.request.Load)
 	l.target.HasRunSucceeded = r.o.HasRunSucceeded
-	l.target.IsOvertaken = increment.IsOvertakenIn(l.target)
+	l.target.IsOvertaken, l.target.FindStamp = increment.IsOvertakenIn(l.target), l.findStamp
 	l.target.HasVersions = func(ctx context.Context) (bool, error) {
 		return plan.HasVersions(ctx, plan.Options{Spec: r.Spec, Registry: r.Registry, Run: r.ID, Log: r.Log}, r.plan)
 	}
@@ -170,7 +175,7 @@ func (l *load) isNeeded() bool {
 	if r.IsNamed || r.TakesNewFiles || r.DoublesRows || r.Files != "" || r.Source != nil || l.head.Number > 0 || !r.AddsRows() || len(r.Respects) > 0 {
 		return true
 	}
-	if l.run.plan.Memory.IsNeeded && (r.Mode == ledger.Append || r.Part != "") {
+	if r.NeedsEarlierLoads && l.target.IsClosed() || l.run.plan.Memory.IsNeeded && (r.Mode == ledger.Append || r.Part != "") {
 		return true
 	}
 	if !r.IsIncremental && l.run.o.FirstTable != "" { // the next append asks whether all tables have arrived
@@ -229,7 +234,7 @@ func (l *load) settle(ctx context.Context) (_ *ledger.Load, err error) {
 			}
 			err = retry.Sleep(ctx, ledgerPause)
 		default:
-			err = jobledger.Refusal(l.request, v)
+			err = l.target.Refusal(l.request, v)
 		}
 		if err != nil && !errors.Is(err, ledger.ErrChanged) {
 			return nil, err
@@ -292,7 +297,7 @@ func (l *load) store(ctx context.Context) (err error) {
 			err = cmp.Or(l.target.UseStateFolder(ctx, err), ledger.ErrChanged)
 		}
 		if err == nil {
-			l.isOpen = true
+			l.isOpen, l.stamp = true, h.Stamp()
 			l.keepLease(ctx)
 		}
 		if !errors.Is(err, ledger.ErrChanged) {

@@ -15,7 +15,7 @@ import (
 // flags replace only the partitions that get rows, so the user has most likely meant one day.
 func (r *Run) refuseLostPartitions(ctx context.Context) error {
 	info := plugins.TargetInfoOf(r.committer)
-	if info.CountLostPartitions == nil || r.Spec.Setting.Decisions.AllowMassDelete {
+	if info.CountLostPartitions == nil || r.Spec.Permits(question.LostPartitions) {
 		return nil
 	}
 	if _, err := r.Folder.Commit(ctx); !errors.Is(err, fs.ErrNotExist) { // a commit that has begun must be completed

@@ -39,7 +39,7 @@ func (r *Run) guardsRemoval(ctx context.Context, at plugins.Emptying) (bool, err
 	switch {
 	case cmp.Or(info.Delivery.Empties, plugins.EmptiesAtCommit) != at, !ledger.RemovesRecentRows(removal), removal.Extent == plugins.MayRemove:
 		return false, nil
-	case spec.IsOfOtherTool(), spec.Setting.Decisions.AllowMassDelete:
+	case spec.IsOfOtherTool(), spec.Permits(question.MassDelete):
 		return false, nil
 	case !info.Sync.IsOn:
 		holdsOneIncrement := r.plan.Stream != nil && r.plan.Stream.Source.Reread == plugins.RereadNothing

@@ -5,13 +5,16 @@ import (
 
 	"github.com/weft-hadoop/weft/am/commit"
 	"github.com/weft-hadoop/weft/am/internal/step"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/plan/loghistory"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 )
 
-// targetPosition returns the position that the commit stores in the target. It is zero for a job without positions.
+// targetPosition returns what the commit stores in the record of the target: the run of a position, or the stamp of the ledger.
+// It is zero for a load that needs neither.
 func (r *Run) targetPosition(ctx context.Context) (p commit.TargetPosition, _ error) {
 	switch {
 	case r.plan.Increment != nil:
@@ -19,6 +22,10 @@ func (r *Run) targetPosition(ctx context.Context) (p commit.TargetPosition, _ er
 	case r.plan.History != nil:
 		position, file := loghistory.TargetPosition(r.Spec, r.Registry, r.Root, r.plan, r.o.Range)
 		p.Position, p.Note = position, file.Write
+	case r.load != nil && r.load.isOpen && r.load.request.NeedsEarlierLoads && r.load.target.IsInTarget:
+		p.Position = r.load.keyOfStamp()
+		p.Position.Run, p.Position.Planned = r.ID, r.plan.Created
+		p.Position.Ledger, p.Position.Revision = r.load.stamp.Ledger, r.load.stamp.Revision
 	default:
 		return p, nil
 	}
@@ -27,4 +34,22 @@ func (r *Run) targetPosition(ctx context.Context) (p commit.TargetPosition, _ er
 		return err
 	})
 	return p, err
+}
+
+// keyOfStamp names the ledger, because a clone of a table may have its record.
+func (l *load) keyOfStamp() checkpoint.TargetPosition {
+	return checkpoint.TargetPosition{Job: checkpoint.Digest("ledger", l.target.Table)}
+}
+
+// findStamp is jobledger.Target.FindStamp.
+func (l *load) findStamp(ctx context.Context) (*ledger.Stamp, error) {
+	appends, err := tablesync.AppendsOf(ctx, l.run.Spec, l.run.committer, l.run.Log)
+	if err != nil {
+		return nil, err
+	}
+	found, err := appends.Find(ctx, l.keyOfStamp(), nil)
+	if found.Own == nil {
+		return nil, err
+	}
+	return &ledger.Stamp{Ledger: found.Own.Ledger, Revision: found.Own.Revision}, err
 }

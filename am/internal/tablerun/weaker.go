@@ -3,6 +3,7 @@ package tablerun
 import (
 	"github.com/weft-hadoop/weft/internal/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -13,7 +14,7 @@ func weakerSettings(spec *job.Spec, registry *plugins.Registry, changes *plugins
 	for _, loss := range lossesOf(spec, registry) {
 		ways.AddWithMessage(weaker.Code(loss.Code), loss.Message, "")
 	}
-	ways.AddIf(spec.AcceptDeleted, weaker.AcceptDeleted)
+	ways.AddIf(spec.Permits(question.LoadedRange), weaker.AcceptDeleted)
 	ways.AddIf(spec.Setting.MergeDuplicateKeys && changes == nil, weaker.MergedKeys) // a sync ignores it
 	if changes != nil && changes.Updated+changes.Deleted > 0 {
 		settings := plan.RecentSettings(spec, registry)

@@ -1,6 +1,6 @@
 // Package accept finds the questions of a refused run, and gives them the answer of a person.
 //
-// An answer goes into the ledger of the target. The answer to a refused start goes into the run folder, where package
+// The run folder and the ledger of the target both have a question. An answer goes into that ledger. The answer to a refused start goes into the run folder, where package
 // start reads it.
 package accept
 
@@ -184,18 +184,9 @@ func Answer(ctx context.Context, r *runhandle.Run, o Options) (answered []Questi
 			return err
 		}
 		for _, q := range questions {
-			tables, err := runsFor(ctx, l, q)
-			if err != nil {
+			if err := q.answer(ctx, l, o.Answer, by); err != nil {
 				return err
 			}
-			for _, table := range tables {
-				isLocal, err := acceptInTable(ctx, table, q.Choose(q.Current(o.Answer)), by)
-				if err != nil {
-					return fmt.Errorf("answer run %s: %w", table.ID, err)
-				}
-				q.IsLocal = q.IsLocal || isLocal
-			}
-			q.Answered = q.Current(o.Answer)
 			answered = append(answered, q)
 		}
 		if err := noteAnswered(ctx, l.Whole.Folder, answered); err != nil {
@@ -204,6 +195,23 @@ func Answer(ctx context.Context, r *runhandle.Run, o Options) (answered []Questi
 		return nil
 	})
 	return answered, err
+}
+
+// answer gives an answer to the tables of the question.
+func (q *Question) answer(ctx context.Context, l openrun.Tables, answer, by string) error {
+	tables, err := runsFor(ctx, l, *q)
+	if err != nil {
+		return err
+	}
+	for _, table := range tables {
+		isLocal, err := acceptInTable(ctx, table, q.Choose(q.Current(answer)), by)
+		if err != nil {
+			return fmt.Errorf("answer run %s: %w", table.ID, err)
+		}
+		q.IsLocal = q.IsLocal || isLocal
+	}
+	q.Answered = q.Current(answer)
+	return nil
 }
 
 // check refuses an answer that does not fit each of the questions.
@@ -265,8 +273,9 @@ func acceptInTable(ctx context.Context, r *openrun.Run, choice question.Choice, 
 	isStored := false
 	o := jobledger.Options{Spec: r.Spec, Registry: r.Op.Registry, Run: r.ID, Root: r.Folder.Root(), Log: r.Op.Log}
 	err = jobledger.With(ctx, o, func(t *jobledger.Target) error {
+		err := t.PutAnswer(ctx, choice, by)
 		isStored, isLocal = true, isLocal || !t.IsInTarget
-		return t.PutAnswer(ctx, choice, by)
+		return err
 	})
 	if err == nil && !isStored {
 		err = apierror.Usage("store the answer", "give the flag that the hint of the run names", "the target has no ledger")

@@ -30,7 +30,8 @@ func (s *Session) StoredSpec(ctx context.Context, folder checkpoint.Folder, run 
 	key, err := folder.Key(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
 		problem := errcode.New(diag.CodeDecrypt, "run "+run, fmt.Errorf("the run folder %s has no key", folder.Dir))
-		problem.Hint, problem.Advice = remedy.Hint("%s; restore the file key, or submit the job with a new %s", remedy.NothingChanged, remedy.RunID).Fields()
+		problem.Hint, problem.Advice = remedy.Hint("%s; restore the file key. Or the first command of the run with %s goes on from the ledger of the target",
+			remedy.NothingChanged, remedy.RunID.To(run)).Fields()
 		return nil, problem
 	}
 	if err != nil {

@@ -33,9 +33,37 @@ type Position struct {
 	Target    string `json:"target"`
 	// Table is set for a job with many tables.
 	Table string `json:"table,omitempty"`
+	// Column is the increasing column. IsNamed says that the job has chosen the id.
+	Column  string `json:"-"`
+	IsNamed bool   `json:"-"`
 }
 
-// List lists the positions of the jobs with these names, or of all jobs.
+func rowOf(name string, p checkpoint.Position) Position {
+	s := p.Stream
+	return Position{Job: name, Position: s.ID, Location: p.Location, Run: p.Run, Source: s.SourceKey, Condition: s.Source.Condition,
+		Target: s.Target.Name + s.Target.Partition, Table: p.Table, Column: s.Source.Column, IsNamed: s.Source.Name != ""}
+}
+
+// ListOfTarget lists the positions that any job has in the ledgers of a job's targets.
+func ListOfTarget(ctx context.Context, env *operation.Env, j *jobload.Job) (_ []Position, err error) {
+	op := env.Begin("")
+	defer op.End(&err)
+	l, err := jobload.TablesOfCall(ctx, op, jobload.Call{Job: j, OfTables: j.Spec.HasTables()})
+	if err != nil {
+		return nil, err
+	}
+	found := make([][]Position, len(l.List))
+	err = l.Each(ctx, func(ctx context.Context, i int, t *openrun.Run) error {
+		if t.SpecErr != nil { // no run can have written a table that the job refuses
+			return nil
+		}
+		return increment.EachInLedger(ctx, increment.Options{Spec: t.Spec, Run: "position", Registry: op.Registry, Log: t.Op.Log},
+			func(name string, p checkpoint.Position) { found[i] = append(found[i], rowOf(name, p)) })
+	})
+	return append([]Position{}, slices.Concat(found...)...), err
+}
+
+// List lists the positions that a state folder has for the jobs with these names, or for all jobs.
 func List(ctx context.Context, env *operation.Env, on operation.Backend, jobs ...string) (rows []Position, err error) {
 	op := env.Begin("")
 	defer op.End(&err)
@@ -66,8 +94,7 @@ func positionsOfJob(ctx context.Context, root checkpoint.Root, name string) ([]P
 	rowsIn := func(ctx context.Context, root checkpoint.Root) (rows []Position, err error) {
 		positions, err := root.AllPositions(ctx, name)
 		for _, p := range positions {
-			s := p.Stream
-			rows = append(rows, Position{name, s.ID, p.Location, p.Run, s.SourceKey, s.Source.Condition, s.Target.Name + s.Target.Partition, p.Table})
+			rows = append(rows, rowOf(name, p))
 		}
 		return rows, checkpoint.IgnoreDamage(err) // the next run of the job replaces that file
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 )
 
 // The master asks the ledger of the target before it writes. The client asks too, where the answer changes what it does
@@ -32,7 +33,7 @@ func (r *Request) findOutdatedTables(ctx context.Context, n *NewStart) error {
 	}
 	check := retryCheck{
 		isResume:       r.IsResume,
-		allowsOlder:    changes.Then(r.Changes).Over(r.Spec).Setting.Decisions.AllowOlder,
+		permitted:      changes.Then(r.Changes).Over(r.Spec).Permitted(),
 		unrecordedRuns: sync.OnceValues(func() ([]unrecordedRun, error) { return n.unrecordedRunsOfTarget(ctx, r.At) }),
 	}
 	found := make([]planState, len(list.List))
@@ -61,8 +62,9 @@ func (n *NewStart) withSecretsOfRetry() *openrun.Run {
 
 // retryCheck has what the tables of one retry share.
 type retryCheck struct {
-	isResume, allowsOlder bool
-	unrecordedRuns        func() ([]unrecordedRun, error)
+	isResume       bool
+	permitted      question.Permitted
+	unrecordedRuns func() ([]unrecordedRun, error)
 }
 
 // planState says what a retry does with the plan of one table.
@@ -125,7 +127,7 @@ func (c retryCheck) decide(ctx context.Context, t *openrun.Run, target *jobledge
 	if r, err = target.RequestToResume(ctx, progress.Committing); err != nil {
 		return r, v, err
 	}
-	r.AllowsOlder = r.AllowsOlder || c.allowsOlder
+	r.Permitted = slices.Concat(r.Permitted, c.permitted)
 	if target.Unrecorded, err = unrecordedLoads(ctx, c.unrecordedRuns, t, r); err != nil {
 		return r, v, err
 	}

@@ -70,7 +70,7 @@ func findByID(ctx context.Context, env *operation.Env, id string, o FindOptions)
 		there, clusterErr := findAt(ctx, op, op.Env.SiteCluster(), id, o.Wait)
 		if isUnknownRun(err) && op.HasNoCluster(clusterErr) {
 			problem := errcode.New(errcode.NoHadoopConf, "run "+id, fmt.Errorf("%s has no such run, and no cluster is configured", env.StateDir))
-			problem.Hint = "weft list --all shows the local runs; for a run on a cluster, set HADOOP_CONF_DIR, or add --cluster kubernetes"
+			problem.Hint = "weft list --all shows the local runs, and --state-dir names another folder; for a run on a cluster, set HADOOP_CONF_DIR, or add --cluster kubernetes"
 			return nil, problem
 		}
 		return there, clusterErr

@@ -71,6 +71,9 @@ func (s *starter) start(ctx context.Context, setSpec func() error) (run *runhand
 	if err := setSpec(); err != nil {
 		return nil, err
 	}
+	if err := s.moveDamagedRunAside(ctx); err != nil {
+		return nil, err
+	}
 	if err := s.skipRunsWithLeftOutFiles(ctx); err != nil {
 		return nil, err
 	}
@@ -285,11 +288,10 @@ func (s *starter) choosePseudonyms(ctx context.Context) error {
 	}
 	version, err := pseudonyms.VersionIn(ctx, s.root, s.Spec)
 	if err == nil && !s.isNew {
-		var stored *job.Spec
-		if stored, err = s.storedSpec(ctx); err == nil && (stored.HasChosenPseudonyms || stored.HasOpenPseudonyms()) {
+		if stored, _ := s.storedSpec(ctx); stored != nil && (stored.HasChosenPseudonyms || stored.HasOpenPseudonyms()) { // the decision reports an error
 			version = stored.Pseudonyms()
 		}
 	}
 	s.Spec = s.Spec.WithPseudonyms(version)
-	return backend.IgnoreMissing(err)
+	return err
 }

@@ -38,7 +38,7 @@ func (s *starter) completeStoppedIncrements(ctx context.Context) {
 			s.op.Step("the unfinished run %s is complete now", run)
 		}
 	}
-	own := s.findStoppedIncrements(ctx)
+	own := slices.DeleteFunc(s.findStoppedIncrements(ctx), func(run string) bool { return s.findDamageOf(ctx, run) != nil })
 	for _, run := range own {
 		report(run, s.resumeQuietly(ctx, run))
 	}
@@ -59,9 +59,8 @@ type stoppedIncrement struct {
 	isHere bool
 }
 
-// findStoppedInLedgers asks the ledgers for the stopped commits of other state folders, and for the interrupted runs that have
-// left no note beside their position. Only a check has shown that the client reaches the target of a
-// run on a cluster.
+// findStoppedInLedgers asks the ledgers for the stopped runs of other state folders, and for the interrupted runs that have
+// left no note beside their position. Only a check has shown that the client reaches the target of a run on a cluster.
 func (s *starter) findStoppedInLedgers(ctx context.Context) (found []stoppedIncrement) {
 	if s.at.Backend != operation.Local && s.NoCheck || !jobtext.HasIncrements(s.Spec) || !jobledger.SharesPositions(s.Spec) {
 		return nil
@@ -72,61 +71,57 @@ func (s *starter) findStoppedInLedgers(ctx context.Context) (found []stoppedIncr
 	if err != nil { // the master reports it
 		return nil
 	}
-	committing, adding := make([]string, len(list.List)), make([][]string, len(list.List))
+	ofTables := make([][]stoppedIncrement, len(list.List))
 	_ = list.Each(ctx, func(ctx context.Context, i int, t *openrun.Run) error { // no visit fails
 		if t.SpecErr == nil && t.Table.Refusal == "" {
-			committing[i], adding[i] = s.findStoppedInLedger(ctx, t.Spec)
+			ofTables[i] = s.findStoppedInLedger(ctx, t.Spec)
 		}
 		return nil
 	})
-	add := func(run string, isHere bool) {
-		if run != "" && !slices.ContainsFunc(found, func(known stoppedIncrement) bool { return known.run == run }) {
-			found = append(found, stoppedIncrement{run, isHere})
-		}
-	}
-	for _, run := range slices.Sorted(slices.Values(committing)) {
-		add(run, false)
-	}
-	for _, runs := range adding {
-		if i := slices.IndexFunc(runs, func(run string) bool { return s.isInterrupted(ctx, run) }); i >= 0 {
-			add(job.WithoutTableRuns(runs[i]), true)
+	for _, stopped := range slices.Concat(ofTables...) {
+		if !slices.ContainsFunc(found, func(known stoppedIncrement) bool { return known.run == stopped.run }) {
+			found = append(found, stopped)
 		}
 	}
 	return found
 }
 
-// findStoppedInLedger returns the run for whose commit the master of one table would be refused; "" if the ledger cannot complete
-// any. The search for the position decides, because the user may have set that since, or may have made a back-fill.
-// adding has the runs of this state folder that have begun to add the rows above the position.
-func (s *starter) findStoppedInLedger(ctx context.Context, table *job.Spec) (committing string, adding []string) {
+// findStoppedInLedger returns the runs for which the master of one table would be refused, if they can be completed. For a
+// stopped commit the search for the position decides, because the user may have set that since, or may have made a back-fill.
+func (s *starter) findStoppedInLedger(ctx context.Context, table *job.Spec) (stopped []stoppedIncrement) {
 	var found jobledger.UnfinishedIncrements
 	o := jobledger.Options{Spec: table, Registry: s.op.Registry, Run: s.Run, Root: s.root}
 	err := jobledger.With(ctx, o, func(t *jobledger.Target) (err error) {
 		found, err = t.FindUnfinishedIncrements(ctx)
+		for _, adding := range found.Adding {
+			if run, canGoOn := s.findWayOf(ctx, t, adding); canGoOn {
+				stopped = append(stopped, run)
+				break
+			}
+		}
 		return err
 	})
-	if err != nil {
-		return "", nil
-	}
-	adding = slices.DeleteFunc(found.Adding, func(run string) bool { return !s.beginsAtPosition(ctx, table, run) })
-	if found.Committing == nil || s.at.Backend != operation.Local { // the runs on a cluster share one state folder
-		return "", adding
+	if err != nil || found.Committing == nil || s.at.Backend != operation.Local { // the runs on a cluster share one state folder
+		return stopped
 	}
 	start, _ := increment.FindStart(ctx, increment.Options{Spec: table, Run: s.Run, Registry: s.op.Registry, Root: s.root}) // its refusal is expected
-	if start == nil || !slices.Contains(found.Committing, start.StoppedRun) {
-		return "", adding
+	if start != nil && slices.Contains(found.Committing, start.StoppedRun) {
+		stopped = slices.Insert(stopped, 0, stoppedIncrement{run: start.StoppedRun})
 	}
-	return start.StoppedRun, adding
+	return stopped
 }
 
-// beginsAtPosition reports whether the plan of a run reads the rows that the next run of its table would read first.
-func (s *starter) beginsAtPosition(ctx context.Context, table *job.Spec, run string) bool {
-	plan, err := s.root.Run(run).PlanWithoutSplits(ctx)
-	if err != nil || plan.Stream == nil || plan.Increment == nil || plan.Increment.KeepsPosition {
-		return false
+// findWayOf says how an unfinished run goes on. It must read the rows that the next run of its table would read first.
+func (s *starter) findWayOf(ctx context.Context, t *jobledger.Target, adding jobledger.AddingRun) (way stoppedIncrement, canGoOn bool) {
+	way.run = job.WithoutTableRuns(adding.Run)
+	plan, err := s.root.Run(adding.Run).PlanWithoutSplits(ctx)
+	if way.isHere = err == nil && s.findDamageOf(ctx, way.run) == nil; !way.isHere {
+		plan = adding.Plan
 	}
-	position, err := s.root.Of(table).StreamPosition(ctx, table.Name, plan.SourceKey, plan.Stream)
-	return err == nil && position.Location == plan.PositionBefore()
+	if plan == nil || !(increment.PlannedPosition{Spec: t.Spec, Root: s.root, Plan: plan, Ledger: t}).IsAtItsStart(ctx) {
+		return way, false
+	}
+	return way, !way.isHere || s.isInterrupted(ctx, adding.Run)
 }
 
 // findStoppedIncrements returns the runs that keep a position of the job from going on.

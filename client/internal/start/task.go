@@ -63,7 +63,7 @@ func isOver(ctx context.Context, r *openrun.Run, root checkpoint.Root) (isDone b
 		}
 	}
 	result, err := r.Folder.Result(ctx)
-	if backend.IgnoreMissing(err) != nil {
+	if checkpoint.IgnoreDamage(backend.IgnoreMissing(err)) != nil {
 		return false, err
 	}
 	if isDone = result != nil && result.State == job.StateSucceeded; isDone || r.Spec.HasTables() {

@@ -23,6 +23,9 @@ type Attempt struct {
 	isPrivate bool
 }
 
+// goneHint follows the loss of the run's folder in the target. A successor that has ended the run removes it too.
+const goneHint = "if somebody has removed it, repeat the command"
+
 // OpenAttempt creates the folder of an attempt. The error has ReasonFenced if a later generation has
 // fenced the attempt.
 func (t *Target) OpenAttempt(ctx context.Context, attempt plugins.Attempt) (*Attempt, error) {
@@ -32,7 +35,7 @@ func (t *Target) OpenAttempt(ctx context.Context, attempt plugins.Attempt) (*Att
 	op := "open attempt " + attemptName(attempt)
 	staging, entries, err := t.listStaging(ctx)
 	if errors.Is(err, errNotExist) {
-		return nil, filesource.Fatal(plugins.ReasonFenced, op, "", fmt.Errorf("the folder of the run is gone: %w", err))
+		return nil, filesource.Fatal(plugins.ReasonFenced, op, goneHint, fmt.Errorf("the folder of the run is gone: %w", err))
 	}
 	if err != nil {
 		return nil, filesource.Classed(op, err)

@@ -58,18 +58,57 @@ func (t *Target) PutAnswer(ctx context.Context, choice question.Choice, by strin
 		By: by, Given: time.Now().UTC()}
 	put := func() error {
 		return t.Ledger().Update(ctx, func(h *ledger.Head) error {
+			if at := slices.IndexFunc(h.Questions, func(q ledger.OpenQuestion) bool { return q.Run == t.Run && q.Kind == choice.Kind }); at >= 0 {
+				a.Job, a.Series, a.Part = h.Questions[at].Job, h.Questions[at].Series, h.Questions[at].Part // the caller may lack flags of the job
+			}
 			h.PutAnswer(a)
 			return nil
 		})
 	}
 	err := put()
-	if !errors.Is(err, ledger.ErrNotPrepared) || t.Prepare == nil {
+	switch {
+	case errors.Is(err, ledger.ErrNotPrepared) && t.Prepare != nil:
+		err = t.Prepare(ctx)
+	case errors.Is(err, ledger.ErrUnusable) && t.IsInTarget:
+		err = t.UseStateFolder(ctx, err)
+	default:
 		return err
 	}
-	if err := t.Prepare(ctx); err != nil {
+	if err != nil {
 		return err
 	}
 	return put()
+}
+
+// PutQuestion lets any machine answer a refusal of the run. A run without a chosen id begins no ledger for that. It returns the
+// head, or nil if the target cannot keep the question.
+func (t *Target) PutQuestion(ctx context.Context, q question.Question, cause string, isOfAllTables bool) (h *ledger.Head, _ error) {
+	if !t.IsInTarget {
+		return nil, nil
+	}
+	open := ledger.OpenQuestion{Question: q, Cause: cause, Run: t.Run, Job: t.Spec.Name, Series: t.seriesOfAnswers(), Part: t.partOfAnswers(),
+		IsOfAllTables: isOfAllTables, Asked: time.Now().UTC()}
+	err := ledger.UntilStored(func() (err error) {
+		if h, err = t.Read(ctx); err != nil {
+			return err
+		}
+		if h.Number == 0 && !t.Spec.Start.IsNamed && q.Kind != question.LostLedger {
+			return ledger.ErrNotPrepared
+		}
+		if !h.PutQuestion(open, job.IsRoundID(job.WithoutTableRuns(t.Run))) {
+			return nil
+		}
+		return t.Ledger().Write(ctx, h)
+	})
+	if errors.Is(err, ledger.ErrNotPrepared) || errors.Is(err, ledger.ErrUnusable) {
+		return nil, nil
+	}
+	return h, err
+}
+
+// IsOfJob reports whether a question comes from a run that has read what this job reads.
+func (t *Target) IsOfJob(q ledger.OpenQuestion) bool {
+	return q.Series == t.seriesOfAnswers() && q.Part == t.partOfAnswers()
 }
 
 // EndAnswers follows the success of a run that has used an answer.
@@ -85,6 +124,9 @@ func questionOf(r ledger.Request, v ledger.Verdict) *question.Question {
 	if v.Action == ledger.Refuse && slices.Contains([]ledger.Reason{ledger.OtherJob, ledger.Emptied, ledger.Doubles}, v.Reason) {
 		return questionOfRepetition(r, v)
 	}
+	if kind := map[ledger.Reason]question.Kind{ledger.Lost: question.LostLedger, ledger.Closed: question.ClosedLedger}[v.Reason]; kind != "" {
+		return new(kind.About(""))
+	}
 	if s := v.Stopped; v.Reason == ledger.InCommit && !s.HasEnded && s.WhyByHand == "" && s.Run != r.Run {
 		return new(question.StoppedCommit.About(job.WithoutTableRuns(s.Run)))
 	}
@@ -97,7 +139,7 @@ func questionOf(r ledger.Request, v ledger.Verdict) *question.Question {
 	}
 	switch v.Reason {
 	case ledger.Overwritten:
-		if !r.HasCommit && !r.AllowsOlder {
+		if !r.HasCommit && !r.Permits(question.OlderLoad) {
 			return new(question.OlderLoad.About(job.WithoutTableRuns(v.Other.Run), r.Reads, r.LogicalDate.Unix()).Counting(rows, 0))
 		}
 	case ledger.DateAppended:
@@ -137,10 +179,10 @@ func questionOfRepetition(r ledger.Request, v ledger.Verdict) *question.Question
 	return new(kind.About("", r.Run, v.Other.Planned.UnixMicro(), r.Reads, r.Writes).Counting(v.Other.Counters.RowsWritten, 0))
 }
 
-// decideWithAnswers decides again after a refusal that a person has answered, as if the run had the flag for it.
+// decideWithAnswers decides again after a refusal that a person has answered, with that permission.
 func (t *Target) decideWithAnswers(ctx context.Context, h *ledger.Head, r ledger.Request, facts ledger.Facts) (ledger.Verdict, error) {
 	for {
-		v, err := t.decide(ctx, r, facts)
+		v, err := t.decide(ctx, h, r, facts)
 		q := questionOf(r, v)
 		if err != nil || q == nil {
 			return v, err
@@ -151,26 +193,18 @@ func (t *Target) decideWithAnswers(ctx context.Context, h *ledger.Head, r ledger
 		isAnswered := choice != nil || q.Kind == question.ChangedJob && t.AnswerIn(h, q.As(question.RepeatedRun)) != nil
 		switch {
 		case !isAnswered && q.Kind == question.ChangedJob: // one question shall cover both guards
-			next, err := t.decide(ctx, again, facts)
+			next, err := t.decide(ctx, h, again, facts)
 			v.WouldDouble = next.Reason == ledger.Doubles
 			return v, err
 		case !isAnswered:
 			return v, nil
 		case q.Kind == question.ChangedJob && r.Again == "", q.Kind == question.GoneRows && r.Again == "":
 			r = again
-		case q.Kind == question.RepeatedRun && !r.AcceptsDeleted:
-			r.AcceptsDeleted = true
-		case q.Kind == question.OlderLoad, q.Kind == question.AppendedDate:
-			r.AllowsOlder = true
 		case q.Kind == question.SecondCopy && question.Skips(choice.Answer):
 			v.Action = ledger.Report
 			return v, nil
-		case q.Kind == question.SecondCopy:
-			r.AllowsSameFiles = true
-		case q.Kind == question.OldSnapshot:
-			r.IsLaterDay = nil
-		case q.Kind == question.ForeignRows && !r.TakesOver:
-			r.TakesOver = true
+		case !r.Permits(q.Kind):
+			r.Permitted = r.With(q.Kind)
 		default:
 			return v, nil
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -25,7 +26,9 @@ func (t *Target) Decide(ctx context.Context, h *ledger.Head, r ledger.Request) (
 	if err != nil {
 		return ledger.Verdict{}, err
 	}
-	facts := ledger.Facts{HasArchive: h.Archived > 0, IsRolledBack: ledger.Newest(lost, r.ID) != nil}
+	facts := ledger.Facts{HasArchive: h.Archived > 0, IsRolledBack: ledger.Newest(lost, r.ID) != nil,
+		IsIncomplete: h.IsIncomplete, IsClosed: t.IsClosed()}
+	t.allowsLocalLedger = r.Permits(question.ClosedLedger) || facts.IsClosed && t.AnswerIn(h, question.ClosedLedger.About("")) != nil
 	if facts.HasLostCommit, err = t.hasLostCommit(ctx, r, ledger.Newest(loads, r.ID)); err != nil {
 		return ledger.Verdict{}, err
 	}
@@ -67,7 +70,7 @@ func (t *Target) RolledBack(ctx context.Context, loads []ledger.Load) (LostLoads
 	return t.FindRolledBack(ctx, loads)
 }
 
-func (t *Target) decide(ctx context.Context, r ledger.Request, facts ledger.Facts) (_ ledger.Verdict, err error) {
+func (t *Target) decide(ctx context.Context, h *ledger.Head, r ledger.Request, facts ledger.Facts) (_ ledger.Verdict, err error) {
 	facts.Now = time.Now()
 	facts.Answers = map[ledger.Question]bool{}
 	for {
@@ -78,6 +81,8 @@ func (t *Target) decide(ctx context.Context, r ledger.Request, facts ledger.Fact
 		case v.Question.Kind == ledger.HasStoppedCommit:
 			facts.Stopped, err = t.findStoppedCommit(ctx, r.Step)
 			facts.Answers[v.Question] = facts.Stopped != nil
+		case v.Question.Kind == ledger.HasLostLoads:
+			facts.Answers[v.Question], err = t.findLostLoads(ctx, h)
 		default:
 			facts.Answers[v.Question], err = t.answer(ctx, v.Question.Kind, v.Other)
 		}
@@ -91,7 +96,7 @@ func (t *Target) decide(ctx context.Context, r ledger.Request, facts ledger.Fact
 func AdmitWithoutEntry(ctx context.Context, run string, writer plugins.Writer, step ledger.Step) error {
 	t := &Target{writer: abilities.OfWriter(writer)}
 	r := ledger.Request{Load: ledger.Load{Run: run}, Step: step, IsNewPlan: true}
-	v, err := t.decide(ctx, r, ledger.Facts{})
+	v, err := t.decide(ctx, new(ledger.Head), r, ledger.Facts{})
 	if err != nil || v.Action == ledger.Proceed {
 		return err
 	}

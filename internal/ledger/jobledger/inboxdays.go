@@ -47,7 +47,7 @@ func (t *Target) noteNewestDay(ctx context.Context, list ledger.LoadedFiles, has
 	if err != nil {
 		return err
 	}
-	if order, haveDates := compareDays(t.Part, newest.Part); haveDates && order > 0 || hasTakenFiles && (!haveDates || t.Spec.Setting.Decisions.AllowOlder) {
+	if order, haveDates := compareDays(t.Part, newest.Part); haveDates && order > 0 || hasTakenFiles && (!haveDates || t.Spec.Permits(question.OlderLoad)) {
 		newest.Part = t.Part
 	}
 	if date := t.Spec.Start.OrderingDate(); date.After(newest.LogicalDate) {
@@ -276,7 +276,7 @@ func (c *fileChoice) takeOlderFiles(ctx context.Context) ([]ledger.File, error) 
 func (c *fileChoice) leaveToNewestDay(context.Context) error {
 	var why string
 	switch date := c.Spec.Start.OrderingDate(); {
-	case c.Spec.Setting.Decisions.AllowOlder:
+	case c.Spec.Permits(question.OlderLoad):
 		return nil
 	case !date.IsZero() && c.newest.LogicalDate.After(date):
 		why = fmt.Sprintf("a run with the logical date %s has read this source, and this run has the older date %s",

@@ -38,9 +38,7 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 		RepairsAt:       spec.Setting.ReadAt,
 		RefillsEmptied:  spec.FrontEnd() == remedy.Sqoop,
 		CanAbortCommits: t.Database != nil,
-		AllowsOlder:     spec.Setting.Decisions.AllowOlder,
-		AcceptsDeleted:  spec.AcceptDeleted,
-		TakesOver:       spec.Setting.Decisions.TakeOver,
+		Permitted:       spec.Permitted(),
 	}
 	digests := t.jobDigests()
 	r.Reads = digests.Reads
@@ -76,6 +74,7 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 	if doubler := t.writer.RowDoubler; doubler != nil {
 		r.DoublesRows = r.AddsWholeSource && r.IsDirect && doubler.DoublesRows()
 	}
+	r.NeedsEarlierLoads = t.needsEarlierLoads(&r.Load)
 	t.addScopes(&r, info)
 	t.addDate(&r)
 	t.addDays(ctx, &r, source)

@@ -59,8 +59,15 @@ func (t *Target) DecideNow(ctx context.Context, r ledger.Request) (ledger.Verdic
 type UnfinishedIncrements struct {
 	// Committing have the settings of this run, and a commit that any state folder can complete.
 	Committing []string
-	// Adding may have left some of their rows in the target. The ids are those of the runs of this table.
-	Adding []string
+	// Adding may have left some of their rows in the target.
+	Adding []AddingRun
+}
+
+// AddingRun is the unfinished run of one table that adds its rows directly.
+type AddingRun struct {
+	Run string
+	// Plan is nil unless the run has the settings of this one, and any state folder can continue it.
+	Plan *job.Plan
 }
 
 // FindUnfinishedIncrements does not ask whether these runs are alive.
@@ -76,7 +83,11 @@ func (t *Target) FindUnfinishedIncrements(ctx context.Context) (found Unfinished
 		case l.State == ledger.Committing && l.Saved != "" && l.HasJobOf(own):
 			found.Committing = append(found.Committing, job.WithoutTableRuns(l.Run))
 		case l.State == ledger.Open && l.IsDirect && l.AddsRows():
-			found.Adding = append(found.Adding, l.Run)
+			adding := AddingRun{Run: l.Run}
+			if saved, err := ReadSaved(l.Saved); err == nil && l.HasJobOf(own) { // the master reports a damaged entry
+				adding.Plan = saved.Plan
+			}
+			found.Adding = append(found.Adding, adding)
 		}
 	}
 	return found, nil

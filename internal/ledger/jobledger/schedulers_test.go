@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/support/question"
 )
 
 func TestDateIsAppendedOnce(t *testing.T) {
@@ -39,7 +40,7 @@ func TestDateIsAppendedOnce(t *testing.T) {
 				t.Errorf("%s, step %d: %s (%s), want the reason %q", name, r.Step, v.Action, v.Reason, tt.want)
 			}
 		}
-		r.AllowsOlder = true
+		r.Permitted = r.With(question.OlderLoad)
 		if v := w.decide(target, r); v.Action != ledger.Proceed {
 			t.Errorf("%s with --allow-older: %s (%s)", name, v.Action, v.Reason)
 		}

@@ -74,6 +74,17 @@ func (t *Target) AskForReceipt(l *ledger.Load) {
 	}
 }
 
+// whyClosed returns nil unless the target has a place for a ledger, which the account may not use.
+func (t *Target) whyClosed() error {
+	if f, isFallback := t.Store.(*fallback); isFallback && (t.IsRemoved != nil || plugins.ReasonOf(f.why) == plugins.ReasonPermission) {
+		return f.why
+	}
+	return nil
+}
+
+// IsClosed returns ledger.Facts.IsClosed.
+func (t *Target) IsClosed() bool { return t.whyClosed() != nil }
+
 // fallback is the ledger in the state folder. It warns when a master records its load there.
 type fallback struct {
 	ledger.Folder
@@ -91,18 +102,17 @@ func (f *fallback) Put(ctx context.Context, name, text string, revision int64) e
 	return f.Folder.Put(ctx, name, text, revision)
 }
 
-// warn always reports a place that is closed. A kind of target without one matters only if a retry would add the rows again.
+// warn reports a place that is closed, unless a person has accepted that. A kind of target without one matters only if a retry would add the rows again.
 func (f *fallback) warn() {
 	t := f.target
-	isClosed := f.why != nil && (t.IsRemoved != nil || plugins.ReasonOf(f.why) == plugins.ReasonPermission)
-	if !isClosed && (!t.Spec.Start.IsNamed || t.hasReceipt || t.mode(plugins.TargetInfoOf(t.writer)) != ledger.Append) {
+	if t.allowsLocalLedger || !t.IsClosed() && (!t.Spec.Start.IsNamed || t.hasReceipt || t.mode(plugins.TargetInfoOf(t.writer)) != ledger.Append) {
 		return
 	}
 	text := "the target has no place for a ledger, so a retry with another state folder could load the rows again"
 	hint := "give all tries of this job the same state folder"
 	if f.why != nil {
 		text += ": " + f.why.Error()
-		hint += ", or give the ledger a place that this account may write"
+		hint += ", and add the setting allowLocalLedger. Or give the ledger a place that this account may write"
 	}
 	t.Log.Warn(text, "subject", "writer", "hint", hint)
 }

@@ -41,6 +41,8 @@ type Target struct {
 	Unrecorded []ledger.Load
 	// HasRunSucceeded and IsRunIncomplete answer the questions of these names. They are nil in a job with one table.
 	HasRunSucceeded, IsRunIncomplete func(context.Context, *ledger.Load) (bool, error)
+	// FindStamp returns the stamp that lies with the rows; nil if there is none. It is nil in a client.
+	FindStamp func(context.Context) (*ledger.Stamp, error)
 	// IsOvertaken answers the question of that name for the plan of another try. Without it, the answer is false.
 	IsOvertaken func(context.Context, *job.Plan) (bool, error)
 	// HasVersions asks the source table of an upsert whether it has several rows with one key. It is nil in a client.
@@ -50,6 +52,10 @@ type Target struct {
 	head   *ledger.Head // as Open has read it; nil after its first use
 	// hasLoads says that the ledger in the target had an entry when it was last read.
 	hasLoads bool
+	// hasLostLoads is the answer to the question of that name; nil before it is asked.
+	hasLostLoads *bool
+	// allowsLocalLedger says that a person has accepted the state folder as the place of the ledger.
+	allowsLocalLedger bool
 	// hasReceipt says that the target refuses a retry with another state folder.
 	hasReceipt bool
 	// hasVersions is the result of HasVersions; nil before its first call.

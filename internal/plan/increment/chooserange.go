@@ -34,7 +34,7 @@ func (s *search) chooseRange(ctx context.Context, refusal error) error {
 		loads = filter(loads, func(l load) bool { return !l.doubtful })
 	}
 	r, err := s.removedRows(ctx, loads)
-	operatorDecides := s.Spec.Range != nil && s.Spec.AcceptDeleted && plugins.ReasonOf(err) == plugins.ReasonPosition
+	operatorDecides := s.Spec.Range != nil && s.Spec.Permits(question.LoadedRange) && plugins.ReasonOf(err) == plugins.ReasonPosition
 	if err != nil && !operatorDecides {
 		return err
 	}
@@ -178,7 +178,7 @@ func (s *search) backFill(ctx context.Context, window, staying []load) error {
 		}
 	}
 	s.Why = fmt.Sprintf("position %s: a back-fill does not move it", s.Stream.ID)
-	if s.Spec.AcceptDeleted {
+	if s.Spec.Permits(question.LoadedRange) {
 		return nil
 	}
 	for _, l := range window {

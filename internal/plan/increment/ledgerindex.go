@@ -7,8 +7,11 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/upgrade"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // A ledger cannot list its texts. So one of them, the index, says which texts have positions for a target. It leads a run on a
@@ -96,4 +99,35 @@ func (l *positionLedger) findTexts(ctx context.Context) (own []string, others []
 // hasServers reports whether the run reads the servers that an earlier one has found at some addresses.
 func (l *positionLedger) hasServers(ctx context.Context, addresses [][]string, ids []string, local localSource) bool {
 	return hasSameIDs(ids, l.stream.ServerIDs) || hasSameAddresses(addresses, l.stream.Source.Servers) && !local.isOfOtherMachine(ctx, l.Target)
+}
+
+// EachInLedger visits the positions that any job has in the ledger of a job's target. That job need not be incremental.
+func EachInLedger(ctx context.Context, o Options, visit func(job string, p checkpoint.Position)) error {
+	stream := new(job.Stream)
+	err := o.Spec.WithWriter(o.Registry, o.Run, o.Log, func(writer plugins.Writer) (err error) {
+		stream.Target, err = targetOf(ctx, writer)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return jobledger.With(ctx, jobledger.Options{Spec: o.Spec, Registry: o.Registry, Run: o.Run, Log: o.Log}, func(t *jobledger.Target) error {
+		if !t.IsInTarget {
+			return nil
+		}
+		var index []indexEntry
+		_, err := ledger.Get(ctx, t.Store, (&positionLedger{stream: stream}).indexName(), &index)
+		isRead := map[string]bool{}
+		for _, e := range index {
+			var list []ledgerPosition
+			if !isRead[e.Text] && err == nil {
+				_, err = ledger.Get(ctx, t.Store, e.Text, &list)
+			}
+			isRead[e.Text] = true
+			for _, p := range list {
+				visit(e.Job, p.Position)
+			}
+		}
+		return err
+	})
 }

@@ -22,7 +22,7 @@ import (
 // returns nil otherwise. The days before a weft position set do not count, because the operator may load them again.
 func (s *search) findLaterDay() (later *job.Increment) {
 	newest := s.increment.LogicalDate
-	if newest.IsZero() || s.Spec.Setting.Decisions.AllowOlder || s.Stream.Source.Reread == plugins.RereadAll {
+	if newest.IsZero() || s.Spec.Permits(question.OldIncrement) || s.Stream.Source.Reread == plugins.RereadAll {
 		return nil
 	}
 	for _, n := range slices.Backward(s.History) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -139,7 +140,7 @@ func (t twin) hasColumn(s *job.Stream) bool {
 // refuseTwins refuses a run of a renamed or copied job file that would move rows of the other file. A writer that
 // cannot double rows gets a warning.
 func (s *search) refuseTwins(ctx context.Context) error {
-	if s.Stream.Source.Reread == plugins.RereadAll || s.Spec.AcceptDeleted && s.Spec.Range != nil {
+	if s.Stream.Source.Reread == plugins.RereadAll || s.Spec.Permits(question.LoadedRange) && s.Spec.Range != nil {
 		return nil
 	}
 	if s.isTable() && s.Location == "" && s.hasBegun() { // an empty table must not cost a search in each run

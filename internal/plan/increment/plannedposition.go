@@ -67,6 +67,15 @@ func (p PlannedPosition) Overtaken(ctx context.Context) error {
 	return now.Overtakes(p.Spec.Name, p.Plan)
 }
 
+// IsAtItsStart reports whether the position is where the plan begins, and whether the run would move it. It is false in doubt.
+func (p PlannedPosition) IsAtItsStart(ctx context.Context) bool {
+	if p.Plan.Stream == nil || p.Plan.Increment == nil || p.Plan.Increment.KeepsPosition {
+		return false
+	}
+	now, _, err := p.read(ctx)
+	return checkpoint.IgnoreDamage(err) == nil && now.Location == p.Plan.PositionBefore()
+}
+
 // IsOvertakenBeforeItsMove is Overtaken for a run whose commit has begun. It is true only if the run has certainly not moved
 // the position. That is the first step of a commit, so the target has none of its staged rows.
 func (p PlannedPosition) IsOvertakenBeforeItsMove(ctx context.Context) (bool, error) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -43,7 +44,7 @@ func (s *search) removedRows(ctx context.Context, loads []load) (removed, error)
 	case s.removal.Extent == plugins.RemovesSome, s.removal.Extent == plugins.MayRemove:
 		r.window, err = s.windowOfStatements(ctx, loads, here)
 	}
-	operatorHasRemoved := s.Spec.AcceptDeleted && s.Spec.Range == nil // --again --accept-deleted
+	operatorHasRemoved := s.Spec.Permits(question.LoadedRange) && s.Spec.Range == nil // --again --accept-deleted
 	if operatorHasRemoved && len(r.window) == 0 && err == nil {
 		r.window = filter(here, s.repeats)
 	}
@@ -111,7 +112,7 @@ func (s *search) windowOfVariables(here []load) []load {
 
 // protect lists the partitions that this run must not replace.
 func (s *search) protect(loads []load, r removed) {
-	if s.removal.Extent != plugins.RemovesPartitions || s.Stream.Source.Reread == plugins.RereadNothing || s.Spec.AcceptDeleted {
+	if s.removal.Extent != plugins.RemovesPartitions || s.Stream.Source.Reread == plugins.RereadNothing || s.Spec.Permits(question.LoadedRange) {
 		return
 	}
 	s.protected = map[string]string{}

@@ -72,7 +72,7 @@ func (s *search) checkRecord(ctx context.Context) error {
 		return nil
 	}
 	return s.withRecord(ctx, func(appends *tablesync.Appends, found tablesync.AppendsFound) error {
-		if operatorDecides := s.Spec.Range != nil && s.Spec.AcceptDeleted; found.Lost != nil && !operatorDecides {
+		if operatorDecides := s.Spec.Range != nil && s.Spec.Permits(question.LoadedRange); found.Lost != nil && !operatorDecides {
 			return s.refuseRestoredTarget(found)
 		}
 		if s.delivery.WritesByKey() { // a row may come twice

@@ -24,6 +24,7 @@
 //	   scratch.json              a start from scratch is under way
 //	   replan.json, discard.json a sync is being planned again; see Journal.Outdate
 //	   before-000003/            backup of the state before a restart
+//	   damaged-000001/           all files of the run, after one of them was damaged
 //
 // Folder names these files. Open claims a generation, fences the others and loads
 // State. Journal appends to the journal. ReadState loads State without claiming a generation.

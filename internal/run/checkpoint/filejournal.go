@@ -12,6 +12,9 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
 // closeDeadline is how long the files of a predecessor may take to be closed.
@@ -134,7 +137,7 @@ func (j *fileJournal) write(ctx context.Context, data []byte) error {
 		name, content := j.nameFile(data)
 		file, err := j.folder.FS.CreateExclusive(ctx, path.Join(j.dir, name), filePerm)
 		if errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("append to journal: %w", ErrFenced)
+			return fmt.Errorf("append to journal: %w", j.explainLoss(ctx))
 		}
 		if err == nil {
 			_, err = file.Write(content)
@@ -150,9 +153,21 @@ func (j *fileJournal) write(ctx context.Context, data []byte) error {
 	}
 	// The folder may have been renamed while the file was open.
 	if _, err := j.folder.FS.Stat(ctx, j.dir); errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("append to journal: %w", ErrFenced)
+		return fmt.Errorf("append to journal: %w", j.explainLoss(ctx))
 	}
 	return fmt.Errorf("append to journal (tried %d times): %w", maxWriteTries, last)
+}
+
+// explainLoss says why the folder of the journal is missing. A successor has renamed it, unless the claims are gone too.
+func (j *fileJournal) explainLoss(ctx context.Context) error {
+	whole, _ := j.folder.Parent()
+	for _, dir := range []string{j.folder.Dir, whole.Dir} { // a table may have its claim in the shared journal
+		if entries, err := whole.FS.List(ctx, dir); ignoreAbsent(err) != nil || generations.Newest(entries) > 0 {
+			return ErrFenced
+		}
+	}
+	return fault.Fatal(job.ReasonCheckpoint, remedy.Hint("%s. Keep cleaners of temporary files away from that folder", remedy.Repeat),
+		"somebody has removed the run folder %s during the run", whole.Dir)
 }
 
 // maxBytesInName is enough for a header and the record Prepared or Committing.
@@ -184,7 +199,7 @@ func (j *fileJournal) putImage(ctx context.Context, pieces [][]byte) error {
 		err = j.folder.FS.RenameNoReplace(ctx, temporary, path.Join(j.dir, name))
 	}
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("compact journal: %w", ErrFenced)
+		return fmt.Errorf("compact journal: %w", j.explainLoss(ctx))
 	}
 	if err != nil {
 		return fmt.Errorf("compact journal: %w", err)
@@ -226,7 +241,7 @@ func (j *fileJournal) putCommit(ctx context.Context, c *Commit) error {
 		return err
 	}
 	if _, serr := j.folder.FS.Stat(ctx, j.dir); errors.Is(serr, fs.ErrNotExist) {
-		return fmt.Errorf("%w: %w", ErrFenced, err)
+		return fmt.Errorf("%w: %w", j.explainLoss(ctx), err)
 	}
 	return err
 }

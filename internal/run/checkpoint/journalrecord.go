@@ -14,10 +14,10 @@ import (
 var (
 	// ErrFenced: another generation has taken over. The caller must stop and change nothing.
 	ErrFenced = errors.New("fenced: another generation has taken over")
-	// ErrCorrupt: a file has damage that a crash cannot explain. A person must inspect it.
+	// ErrCorrupt: a file has damage that a crash cannot explain.
 	ErrCorrupt error = (&plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("corrupt")}).
-			WithAdvice(remedy.Hint("%s; %s moves it aside and starts again; a new %s leaves it unchanged",
-			remedy.NothingChanged, remedy.FromScratch.Of(remedy.AnyRun), remedy.RunID))
+			WithAdvice(remedy.Hint("%s; the first command of the run with %s moves the damaged files aside, and goes on from the ledger of the target",
+			remedy.NothingChanged, remedy.RunID.To(remedy.AnyRun)))
 )
 
 // Record is one entry of the journal: exactly one field is set.

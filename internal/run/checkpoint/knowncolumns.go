@@ -3,7 +3,9 @@ package checkpoint
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
+	"io/fs"
 	"path"
 	"strings"
 
@@ -20,7 +22,7 @@ func (r Root) knownColumns(name, table string) (Folder, string) {
 // KnownColumns returns what PutKnownColumns has stored last; "" if there is nothing.
 func (r Root) KnownColumns(ctx context.Context, name, table string) (knowncolumns.List, error) {
 	f, file := r.knownColumns(name, table)
-	list, err := get[knowncolumns.List](ctx, f, file)
+	list, err := getUnlessDamaged[knowncolumns.List](ctx, f, file)
 	if err != nil {
 		return "", ignoreAbsent(err)
 	}
@@ -75,7 +77,10 @@ func pseudonymsIn(ctx context.Context, f Folder) (version int, _ error) {
 		if !strings.HasSuffix(e.Name, ".json") { // an unfinished write
 			continue
 		}
-		list, err := get[knowncolumns.List](ctx, f, e.Name)
+		list, err := getUnlessDamaged[knowncolumns.List](ctx, f, e.Name)
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
 		if err != nil {
 			return 0, err
 		}
@@ -91,7 +96,7 @@ func (r Root) targetPseudonyms(target string) (Folder, string) {
 // TargetPseudonyms returns what PutTargetPseudonyms has stored last; 0 if there is nothing.
 func (r Root) TargetPseudonyms(ctx context.Context, target string) (int, error) {
 	f, file := r.targetPseudonyms(target)
-	version, err := get[int](ctx, f, file)
+	version, err := getUnlessDamaged[int](ctx, f, file)
 	if err != nil {
 		return 0, ignoreAbsent(err)
 	}

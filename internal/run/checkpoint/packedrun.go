@@ -25,7 +25,8 @@ func (r Root) packedName(run string) string { return path.Join(r.Dir, packedDir,
 // isPacked reports whether an entry of a run folder is worth keeping. Rows and the states of earlier tries are not.
 func isPacked(name string) bool {
 	_, isBackup := backups.Number(name)
-	return !isBackup && name != dirtyName && name != spoolName && name != keysName && path.Ext(name) != ".log"
+	_, isDamaged := damagedRuns.Number(name)
+	return !isBackup && !isDamaged && name != dirtyName && name != spoolName && name != keysName && path.Ext(name) != ".log"
 }
 
 // PackRun stores the folder of a run that has succeeded as one file. The caller removes the folder.

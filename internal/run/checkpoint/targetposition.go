@@ -25,6 +25,9 @@ type TargetPosition struct {
 	Location string `json:"location,omitempty"`
 	// Seq is the first _seq of the run of a history.
 	Seq int64 `json:"seq,omitempty"`
+	// Ledger and Revision are set in place of the fields above, for a load that has no position; see ledger.Stamp.
+	Ledger   string `json:"ledger,omitempty"`
+	Revision int64  `json:"revision,omitempty"`
 	// IsUnfinished says that the commit of the run has begun, and has not ended.
 	IsUnfinished bool `json:"unfinished,omitempty"`
 	// Number grows with each change of a position in the record.

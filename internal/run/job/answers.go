@@ -8,7 +8,37 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Accepting returns the job of one table with the flags that some answers stand for. So a guard has only one way around it.
+// Permitted returns what a person has allowed the run. A flag that overrides a refusal counts as the answer to its question, so
+// no guard needs the name of a flag.
+func (s *Spec) Permitted() (p question.Permitted) {
+	d := s.Setting.Decisions
+	for _, flag := range [...]struct {
+		isSet   bool
+		answers question.Kind
+	}{
+		{d.AllowMassDelete, question.MassDelete},
+		{d.TakeOver, question.ForeignRows},
+		{d.ReplaceOldDay, question.OldDay},
+		{d.AllowOlder, question.OlderLoad},
+		{s.AcceptDeleted, question.LoadedRange},
+		{s.Setting.AllowLocalLedger, question.ClosedLedger},
+	} {
+		if flag.isSet {
+			p = append(p, flag.answers)
+		}
+	}
+	for _, c := range s.Answers {
+		if !question.Skips(c.Answer) {
+			p = append(p, c.Kind)
+		}
+	}
+	return p
+}
+
+// Permits reports whether a person has lifted a kind of refusal.
+func (s *Spec) Permits(kind question.Kind) bool { return s.Permitted().Permits(kind) }
+
+// Accepting returns the job of one table with some answers. Those that stand for a setting of the job also change that.
 func (s *Spec) Accepting(choices ...question.Choice) *Spec {
 	if len(choices) == 0 {
 		return s
@@ -18,22 +48,8 @@ func (s *Spec) Accepting(choices ...question.Choice) *Spec {
 	setting := &answered.Setting
 	for _, c := range choices {
 		switch c.Kind {
-		case question.MassDelete, question.MissingPartition, question.LostPartitions:
-			setting.Decisions.AllowMassDelete = true
-		case question.ForeignRows:
-			setting.Decisions.TakeOver = true
-		case question.OlderLoad, question.OldIncrement:
-			setting.Decisions.AllowOlder = true
-		case question.LoadedRange:
-			answered.AcceptDeleted = true
-		case question.OldDay:
-			setting.Decisions.ReplaceOldDay = true
 		case question.Gap:
 			setting.Decisions.OnGap = rowsync.CompareOnGap
-		case question.RenamedColumn:
-			setting.Decisions.HasNoRename = true
-		case question.MixedSchemas:
-			setting.Decisions.MixedSchemas = true
 		case question.LossyRebuild:
 			setting.Rebuild = append(slices.Clone(setting.Rebuild), MatchAll)
 		case question.RepeatedKeys:
@@ -45,8 +61,7 @@ func (s *Spec) Accepting(choices ...question.Choice) *Spec {
 	return &answered
 }
 
-// AnswerTo returns the answer of a kind that Accepting has got; "" if there is none. It serves a guard whose flag would
-// also lift other guards.
+// AnswerTo returns the answer of a kind that Accepting has got; "" if there is none. It serves a guard with several answers.
 func (s *Spec) AnswerTo(kind question.Kind) string {
 	if at := slices.IndexFunc(s.Answers, func(c question.Choice) bool { return c.Kind == kind }); at >= 0 {
 		return s.Answers[at].Answer

@@ -20,3 +20,16 @@ func (s *Spec) Command(verb string, options ...string) string {
 func (s *Spec) Remedy(verb string, options ...string) remedy.Remedy {
 	return remedy.Command(slices.Concat([]string{verb, cmp.Or(s.Arguments, "JOB")}, options)...)
 }
+
+// AcceptArguments returns the arguments by which weft accept finds the job; "" if none can. A copy of one table needs only its
+// locations and its flags.
+func (s *Spec) AcceptArguments() string {
+	words, isCopy := strings.CutPrefix(s.Arguments, CopyArgument)
+	switch {
+	case s.ReadsPipe() || s.FrontEnd() == remedy.Sqoop:
+		return ""
+	case isCopy && !s.HasTables() && s.Table == nil:
+		return strings.Replace(words, " --save -)", "", 1)
+	}
+	return s.Arguments
+}

@@ -8,11 +8,12 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 )
 
 // Decisions are what the user has allowed one run. They override settings of its plugins, but leave the job the same, so
-// that a failed run can continue with them.
+// that a failed run can continue with them. This is how a run folder stores the flags. A guard asks Spec.Permits.
 type Decisions struct {
 	// AllowMassDelete lets a run delete unusually many rows.
 	AllowMassDelete bool `json:"allowMassDelete,omitempty"`
@@ -24,10 +25,6 @@ type Decisions struct {
 	AllowOlder bool `json:"allowOlder,omitempty"`
 	// OnGap is compare for a sync, and restart or skip for a history.
 	OnGap string `json:"onGap,omitempty"`
-	// HasNoRename says that the added columns are no renamed ones, and MixedSchemas stands for the writer's setting. Only
-	// Accepting sets these two, and no run folder stores them.
-	HasNoRename  bool `json:"-"`
-	MixedSchemas bool `json:"-"`
 }
 
 // And adds later decisions.
@@ -52,13 +49,13 @@ func IsHistory(reader *jsontree.Node) bool { return reader.Get("history") != nil
 
 func (s *Spec) decidedWriter() Side {
 	d, edits := s.Setting.Decisions, Edits{}
-	if d.AllowMassDelete {
+	if s.Permits(question.MassDelete) {
 		edits["/sync/allowMassDelete"] = json.RawMessage("true")
 	}
-	if d.TakeOver {
+	if s.Permits(question.ForeignRows) {
 		edits["/sync/takeOver"] = json.RawMessage("true")
 	}
-	if d.ReplaceOldDay {
+	if s.Permits(question.OldDay) {
 		edits["/sync/replaceOldDay"] = json.RawMessage("true")
 	}
 	if d.OnGap == rowsync.CompareOnGap {
@@ -68,7 +65,7 @@ func (s *Spec) decidedWriter() Side {
 		edits["/sync/onGap"] = json.RawMessage(strconv.Quote(d.OnGap))
 	}
 	writer := s.Writer.editedIf(IsSync, edits)
-	if d.MixedSchemas {
+	if s.Permits(question.MixedSchemas) {
 		return writer.editedIf(func(*jsontree.Node) bool { return true }, Edits{"/mixedSchemas": json.RawMessage("true")})
 	}
 	return writer

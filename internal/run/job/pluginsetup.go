@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
@@ -142,7 +143,7 @@ func (s *Spec) WriterSetup(registry *plugins.Registry, run string, plan *Plan, l
 	if err != nil {
 		return nil, setup, err
 	}
-	if s.AcceptDeleted && plan != nil && plan.Increment.ReplacesOnlyOwnRun() {
+	if s.Permits(question.LoadedRange) && plan != nil && plan.Increment.ReplacesOnlyOwnRun() {
 		setup.StartLocation = "" // a writer of files then replaces those of Setup.Earlier that are still there
 	}
 	setup.Source = s.SourceComparer(registry, run, plan, log)

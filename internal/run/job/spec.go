@@ -148,6 +148,8 @@ type Setting struct {
 	CurrentRows bool `json:"currentRows,omitempty"`
 	// MergeDuplicateKeys lets an upsert keep any one of several rows with the same key.
 	MergeDuplicateKeys bool `json:"mergeDuplicateKeys,omitempty"`
+	// AllowLocalLedger lets the state folder keep a ledger that the account may not keep in the target.
+	AllowLocalLedger bool `json:"allowLocalLedger,omitempty"`
 	// RequireEmptyTarget refuses a target that has rows before the run.
 	RequireEmptyTarget bool `json:"requireEmptyTarget,omitempty"`
 	// Rebuild names the tables that the run builds anew. Prune drops the tables and columns that the source has lost.

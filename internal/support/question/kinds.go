@@ -9,7 +9,7 @@ import (
 // Kind says which guard asks.
 type Kind string
 
-// The kinds of questions about runs and targets. runKinds has the answers to each, and job.Spec.Accepting turns an answer into the flag of its guard.
+// The kinds of questions about runs and targets. runKinds has the answers to each, and job.Spec.Permitted says which flag stands for one.
 const (
 	// MassDelete: the run would empty a table or remove most of its rows, or most rows would be missing in the snapshot of a new day.
 	MassDelete Kind = "mass-delete"
@@ -52,6 +52,10 @@ const (
 	GoneRows Kind = "gone-rows"
 	// RepeatedRun: the run id would load its rows a second time. An append whose job has changed asks this in place of changed-job.
 	RepeatedRun Kind = "repeated-run"
+	// LostLedger: the target has rows of loads that its ledger no longer knows.
+	LostLedger Kind = "lost-ledger"
+	// ClosedLedger: the account may not keep the ledger in the target, so only the state folder could remember the loads.
+	ClosedLedger Kind = "closed-ledger"
 )
 
 // Drained is the answer that a target is emptied on purpose.
@@ -154,6 +158,10 @@ var runKinds = map[Kind]guard{
 	AppendedDate: {NextLoadOfPart, []answer{{name: "append", effect: func(q Question) string {
 		return "the next run appends that date again. It doubles " + q.rows() + " of run " + q.Subject + " unless you have deleted them"
 	}}}},
+	LostLedger: {NextLoad, []answer{{name: Continue,
+		effect: says("the next run goes on without the lost entries. It doubles the rows of a run id, a file or a range that was loaded before")}}},
+	ClosedLedger: {AllLoads, []answer{{name: "state-folder", lasts: true,
+		effect: says("this state folder remembers the loads, so all later runs of the job must have it")}}},
 	ChangedJob: {NextLoadOfPart, []answer{{name: "restart", effect: says("the next try begins this run again with the changed job. It is still refused if it would double rows")}}},
 	GoneRows: {NextLoadOfPart, []answer{{name: "reload", effect: func(q Question) string {
 		return "the next try reads the source again, and loads " + q.rows() + " of this run anew"
@@ -201,4 +209,14 @@ func (k Kind) Unit() string {
 		return "tables"
 	}
 	return "rows"
+}
+
+// IsAnswer reports whether any question has an answer with this name.
+func IsAnswer(name string) bool {
+	for _, g := range kinds {
+		if slices.ContainsFunc(g.answers, func(a answer) bool { return a.name == name }) {
+			return true
+		}
+	}
+	return false
 }

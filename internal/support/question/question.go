@@ -1,7 +1,7 @@
 // Package question describes a refusal that a person may override, as data.
 //
 // A guard marks its error with a Question, and the result of the run keeps that. weft accept stores a Choice in the ledger
-// of the target. The next run meets the same guard, finds the Choice, and goes on as it would with the flag of that guard.
+// of the target. The next run meets the same guard, finds the Choice, and goes on. A flag has the same effect; see Permitted.
 package question
 
 import (

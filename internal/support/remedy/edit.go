@@ -160,6 +160,16 @@ func WithAccept(a plugins.Advice, run string) plugins.Advice {
 	return Join("; ", acceptClause(run), WithoutAccept(a))
 }
 
+// AcceptWithJob returns a hint whose weft accept names the job, so that it needs no run folder.
+func AcceptWithJob(a plugins.Advice, arguments string) plugins.Advice {
+	return Edit(a, func(r Remedy) Remedy {
+		if r.Is(Accept) {
+			r.Key = arguments
+		}
+		return r
+	})
+}
+
 // WithoutAccept undoes WithAccept.
 func WithoutAccept(a plugins.Advice) plugins.Advice {
 	if !Offers(a, Accept) {
@@ -167,7 +177,7 @@ func WithoutAccept(a plugins.Advice) plugins.Advice {
 	}
 	return Without(a, func(clause plugins.Advice) bool {
 		remedies := clause.Remedies()
-		return len(remedies) == 1 && clause == acceptClause(remedies[0].Value)
+		return len(remedies) == 1 && clause == AcceptWithJob(acceptClause(remedies[0].Value), remedies[0].Key)
 	})
 }
 

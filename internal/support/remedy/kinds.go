@@ -79,7 +79,7 @@ var (
 var (
 	// Resume continues a run as it is.
 	Resume = Remedy{Kind: plugins.RemedyResume}
-	// Accept answers the question of the run that its value names.
+	// Accept answers the question of the run that its value names. Its key, if there is one, has the arguments that name the job.
 	Accept = Remedy{Kind: "accept"}
 	// NewRun starts a new run. A table of a run with many tables is started again instead.
 	NewRun = Remedy{Kind: plugins.RemedyNewRun}

@@ -60,6 +60,8 @@ func (f FrontEnd) Words(r Remedy) string {
 		return r.Value
 	case r.Is(WriteMode):
 		return f.writeMode(r.Value == "")
+	case r.Is(Accept) && r.Key != "":
+		return s.words + " " + r.Key + " --run-id=" + r.Value
 	case r.Is(Accept):
 		return s.words + " " + r.Value
 	case !isKnown:

@@ -1,0 +1,53 @@
+package cli
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/weft-hadoop/weft/client/internal/jobload"
+	"github.com/weft-hadoop/weft/internal/run/job"
+)
+
+// addCopyFlagsTo lets a command take the job of a weft copy as its locations and its flags. The help names these flags only as
+// a whole. The command keeps its own --table.
+func (f *copyFlags) addCopyFlagsTo(cmd *cobra.Command) {
+	f.addJobFlags(new(cobra.Command))
+	f.addCopyFlags()
+	f.ofJob.VisitAll(func(flag *pflag.Flag) {
+		if cmd.Flags().Lookup(flag.Name) == nil {
+			flag.Hidden = true
+			cmd.Flags().AddFlag(flag)
+		}
+	})
+}
+
+// loadJobOrCopy returns the job of a file, or that of weft copy for its locations. table may be empty.
+func (e *env) loadJobOrCopy(cmd *cobra.Command, f *copyFlags, list []string, table string) (j *jobload.Job, err error) {
+	if len(list) == 1 {
+		f.ofJob.VisitAll(func(flag *pflag.Flag) {
+			if flag.Changed {
+				err = fmt.Errorf("--%s needs SOURCE and TARGET, because a job file says that itself", flag.Name)
+			}
+		})
+		if err != nil {
+			return nil, usage(cmd, err)
+		}
+		if j, err = e.loadJob(cmd, list[0], &f.job); err != nil {
+			return nil, err
+		}
+		return j.WithTable(table), nil
+	}
+	f.Mode = ""
+	if err := f.parse(cmd, e.output); err != nil {
+		return nil, usage(cmd, err)
+	}
+	if f.setLocations(list); table != "" {
+		f.Tables = []string{table}
+	}
+	if j, err = e.buildJobOfTarget(cmd, f); err != nil || table == "" || !j.Spec.HasTables() {
+		return j, err
+	}
+	return j.WithTable(job.MatchAll), nil
+}
