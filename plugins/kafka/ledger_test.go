@@ -28,7 +28,7 @@ import (
 
 // openLedger returns the ledger of a topic, as a new process has it.
 func (p testTopic) openLedger() *ledgerStore {
-	w := &writer{session: session{Connection: new(p.connection())}}
+	w := &writer{session: session{Connection: new(p.connection())}, config: new(WriterConfig)}
 	p.t.Cleanup(func() { must(p.t, w.Close()) })
 	return w.ledgerStore()
 }
@@ -89,6 +89,24 @@ func TestIncrementContinuesInANewContainer(t *testing.T) {
 	source.add(0, "b")
 	newUser(t).does(command...)
 	target.want("other", "a", "b")
+}
+
+func TestTwoTargetsShareTheLedgerThatTheUserNames(t *testing.T) {
+	source, targets, shared := newTopic(t, 1), []testTopic{newTopic(t, 1), newTopic(t, 1)}, newName()
+	for _, value := range []string{"a", "b"} {
+		source.add(0, value)
+		for _, target := range targets {
+			newUser(t).does("copy", source.url(), target.url(), "--incremental=offset", "--append", "--writer=ledgerTopic="+shared)
+		}
+	}
+	topics, err := admin.ListTopics(t.Context())
+	must(t, err)
+	for _, target := range targets {
+		target.want("a", "b")
+		if !topics.Has(shared) || topics.Has(ledgerTopicOf(target.name)) {
+			t.Errorf("the ledger of %s must be in %s alone: %v", target.name, shared, topics.Names())
+		}
+	}
 }
 
 func TestExpiredRecordsStayLoaded(t *testing.T) {
@@ -189,6 +207,9 @@ func TestClosedLedgerLeavesTheStateFolder(t *testing.T) {
 	source, target := newTopic(t, 1), newTopic(t, 1)
 	a := newAccount(t, target.name+".")
 	command := []string{"copy", source.url(), a.url(target.name), "--writer=ca=" + broker.CA, "--incremental=offset", "--append"}
+	a.deny(kadm.OpAll)
+	a.says(6, "allowLocalLedger", command...)
+	command = append(command, "--setting=allowLocalLedger=true")
 	var sent []string
 	night := func(u user, place string, denied ...kadm.ACLOperation) {
 		t.Helper()
@@ -196,8 +217,8 @@ func TestClosedLedgerLeavesTheStateFolder(t *testing.T) {
 		sent = append(sent, fmt.Sprint("night", len(sent)))
 		source.add(0, sent[len(sent)-1])
 		ran := u.does(append(command, "--run-id", sent[len(sent)-1], "-o", "json")...)
-		if got := gjson.Get(ran.Stdout, "ledger").Str; got != place || strings.Contains(ran.Stdout, "no place for a ledger") != (denied != nil) {
-			t.Errorf("without %v the ledger is %q, want %q and a warning if that is closed:\n%s", denied, got, place, ran.Stdout)
+		if got := gjson.Get(ran.Stdout, "ledger").Str; got != place || strings.Contains(ran.Stdout, "no place for a ledger") {
+			t.Errorf("without %v the ledger is %q, want %q and no warning:\n%s", denied, got, place, ran.Stdout)
 		}
 		target.want(sent...)
 	}
@@ -214,7 +235,8 @@ func TestClosedLedgerLeavesTheStateFolder(t *testing.T) {
 func TestIncrementWithoutALedgerNeedsItsPosition(t *testing.T) {
 	source, target := newTopic(t, 1).add(0, "a"), newTopic(t, 1)
 	a := newAccount(t, target.name+".")
-	command := []string{"copy", source.url(), a.url(target.name), "--writer=ca=" + broker.CA, "--incremental=offset", "--append"}
+	command := []string{"copy", source.url(), a.url(target.name), "--writer=ca=" + broker.CA, "--incremental=offset", "--append",
+		"--setting=allowLocalLedger=true"}
 	a.deny(kadm.OpAll)
 	a.does(command...)
 	source.add(0, "b")
@@ -232,7 +254,7 @@ func TestRunThatWasKilledWithoutALedger(t *testing.T) {
 	values, target, run := numbered("%020d", 10_000), newTopic(t, 1), newName()
 	a := newAccount(t, target.name+".")
 	command := []string{"copy", newTopic(t, 1).add(0, values...).url(), a.url(target.name), "--writer=ca=" + broker.CA, "--append",
-		"--setting=unitBytes=65536", "--run-id", run}
+		"--setting=unitBytes=65536", "--setting=allowLocalLedger=true", "--run-id", run}
 	a.deny(kadm.OpAll)
 	a.Hold(t)
 	weft := a.start(command...)
@@ -255,8 +277,10 @@ func TestAccountThatMayNotCreateTheLedger(t *testing.T) {
 	}
 	a.deny(kadm.OpCreate)
 	command := []string{"copy", source.url(), a.url(target.name), "--writer=ca=" + broker.CA, "--append", "--run-id=night"}
-	a.says(0, "create topic "+ledgerTopicOf(target.name), command...)
-	a.says(0, "", command...)
+	a.says(6, "create topic "+ledgerTopicOf(target.name), command...)
+	command = append(command, "--setting=allowLocalLedger=true")
+	a.says(0, "1 written", command...)
+	a.says(0, "nothing was moved", command...)
 	target.want("a")
 }
 

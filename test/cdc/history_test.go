@@ -59,6 +59,7 @@ func TestHistoryRefusesGapsUntilItIsTold(t *testing.T) {
 		run(0, "weaker     the run has passed a gap", "--on-gap=skip")
 		source.Exec("UPDATE t SET n = 2", "UPDATE t SET n = 9")
 		run(0, "2 changes")
+		target.Exec(loseLedger)
 		lost := dbrig.NewUser(t, nil).HistoryOf(from, target.URL())
 		lost(2, "has no position")
 		lost(0, "has a gap", "--on-gap=restart")

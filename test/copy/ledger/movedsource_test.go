@@ -61,7 +61,7 @@ func TestIncrementAsksAgainOnItsWayBackFromAnotherServer(t *testing.T) {
 		folder, run := "--state-dir="+night.state, fmt.Sprint("night", i)
 		load := []string{"copy", night.from.URL() + "/t", target.URL() + "/t", "--incremental=id", "--append", "--name=orders", folder}
 		if night.asks {
-			u.Says(2, "weft accept "+run+" --state-dir "+night.state+" lets you", append(load, "--run-id="+run)...)
+			u.Says(2, run+" --state-dir "+night.state+" lets you", append(load, "--run-id="+run)...)
 			u.Says(0, "", "accept", run, folder, "continue")
 		}
 		u.Says(0, " 1 read", load...)

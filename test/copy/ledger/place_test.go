@@ -67,16 +67,17 @@ func TestGroupMayUseWhatARunLeavesInItsTable(t *testing.T) {
 }
 
 // The folder of one day has no room for the ledger of all days, and the name above the days is taken.
-func TestRunWithoutAPlaceForItsLedgerWarns(t *testing.T) {
+func TestRunWithoutAPlaceForItsLedgerAsks(t *testing.T) {
 	s := inFolder(t)
 	lake := filepath.Dir(s.target)
 	dbrig.Must(0, os.WriteFile(lake+"/.weft-ledger-t", nil, 0o600))(t)
 	s.target = lake + "/2026-03-01/t"
 	s.addNight(1)
 	state := "--state-dir=" + t.TempDir()
-	warnings := s.Start(s.command("append", 1, state, "-o=json")...).Wait(t).Stdout
-	if !strings.Contains(warnings, "no place for a ledger") {
-		t.Errorf("the result has no warning: %s", warnings)
+	s.Says(6, "cannot keep a ledger", s.command("append", 1, state)...)
+	s.Says(0, "", "accept", "night-1", state, "state-folder")
+	if said := s.Says(0, "30 written", s.command("append", 1, state)...); strings.Contains(said, "warning") {
+		t.Errorf("the run warns of what the user has accepted: %s", said)
 	}
 	// The state folder still knows the run when the target has a place, and the run folder is gone.
 	dbrig.Must(0, os.Remove(lake+"/.weft-ledger-t"))(t)

@@ -149,7 +149,8 @@ func TestStoreThatIgnoresConditions(t *testing.T) {
 	s.flags = []string{"--format=csv"}
 	s.addNight(1)
 	s.Says(0, "state folder", s.command("append", 1, "--dry-run")...)
-	s.Says(0, "conditional writes", s.command("append", 1)...)
+	s.Says(6, "conditional writes", s.command("append", 1)...)
+	s.Says(0, "30 written", s.command("append", 1, "--setting=allowLocalLedger=true")...)
 	if keys := dbrig.Must(bucket.Keys(t.Context(), ""))(t); len(keys) != 1 {
 		t.Errorf("the bucket must have one file and no ledger: %q", keys)
 	}
