@@ -148,7 +148,7 @@ func copyIncrements(t *testing.T, s *shop) {
 	s.exec("INSERT INTO events VALUES (5, 'x')")
 	s.weft(append(next, "--where", "phone <> 'x'")...).want(t, 0)
 	refused := s.weft(append(next, "--name", "other", "--append")...)
-	hint := regexp.MustCompile(`weft position set <\(.*?--save -\) --at \S+ --state-dir [\w/.-]*\w`).FindString(refused.stderr)
+	hint := regexp.MustCompile(`weft position set shop/.*? --at \S+ --state-dir [\w/.-]*\w`).FindString(refused.stderr)
 	if refused.code == 0 || hint == "" {
 		t.Fatalf("no hint: %+v", refused)
 	}

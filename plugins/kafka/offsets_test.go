@@ -25,12 +25,11 @@ func increment(source, target testTopic, more ...string) []string {
 func (u user) followsHint(cause string, command []string) {
 	u.t.Helper()
 	ran := u.says(2, cause, command...)
-	hint := regexp.MustCompile(`weft position set <\(weft (.*) --save -\) (.*)`).FindStringSubmatch(ran.Stderr)
+	hint := regexp.MustCompile(`weft (position set .*)`).FindStringSubmatch(ran.Stderr)
 	if hint == nil {
 		u.t.Fatalf("the hint sets no position:\n%s", ran.Stderr)
 	}
-	job := u.saves(strings.Fields(hint[1])...) // a shell would pass the job through a pipe
-	u.does(append([]string{"position", "set", job}, strings.Fields(hint[2])...)...)
+	u.does(strings.Fields(hint[1])...)
 }
 
 func TestIncrementsWithNewPartitionsAndTargets(t *testing.T) {

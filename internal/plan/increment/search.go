@@ -20,7 +20,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -92,7 +91,7 @@ func FindStart(ctx context.Context, o Options) (_ *StartPoint, err error) {
 		return s.StartPoint, err
 	}
 	s.refuseKind = s.kindRefusal
-	s.jobArguments = cmp.Or(s.Spec.Arguments, remedy.AnyJob) + " " + s.placeOptions()
+	s.jobArguments = s.Spec.ShortArguments() + " " + s.placeOptions()
 	if err := s.useStoredSpelling(ctx); err != nil {
 		return nil, err
 	}
