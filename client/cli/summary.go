@@ -27,7 +27,7 @@ func (e *env) reportEnd(ctx context.Context, run *runhandle.Run, r *job.Result, 
 	case r.State == job.StateKilled && errors.As(context.Cause(ctx), &sig):
 		code = signalCode(sig.signal)
 		r.ExitCode = errcode.ExitOf(code)
-	case r.State == job.StateSucceeded && r.RowsWritten == 0 && r.Uncounted == "" && failOnEmpty && !hasRowsOfOldDay(r):
+	case r.State == job.StateSucceeded && r.RowsWritten == 0 && r.Uncounted == "" && failOnEmpty && !hasRowsOfOldDay(r) && !run.HasCompletedRows:
 		r.ExitCode = errcode.ExitEmpty
 	}
 	r.NoteRetry()

@@ -35,6 +35,8 @@ type Run struct {
 	KnownResult *job.Result // if it is known without the execution
 	Table       string      // see WithTable
 	GivenUp     string      // the run that its start has given up
+	// HasCompletedRows says that its start has first completed an unfinished run with rows. So the command has found some.
+	HasCompletedRows bool
 }
 
 // NewRun returns the Run of an execution.

@@ -44,6 +44,8 @@ type starter struct {
 	hasNewPasswords bool
 	// isStep says that the run is a step of another command, which may work beside a follower.
 	isStep bool
+	// hasCompletedRows is that of the runhandle.Run.
+	hasCompletedRows bool
 	// turns keep other starts of a follower waiting; see follower.go.
 	turns []*hold.Hold
 
@@ -77,7 +79,10 @@ func (s *starter) start(ctx context.Context, setSpec func() error) (run *runhand
 	if err := s.skipRunsWithLeftOutFiles(ctx); err != nil {
 		return nil, err
 	}
-	return s.carryOut(ctx)
+	if run, err = s.carryOut(ctx); run != nil {
+		run.HasCompletedRows = s.hasCompletedRows
+	}
+	return run, err
 }
 
 // runWith returns the run with its old or its new job.
@@ -239,7 +244,7 @@ func (s *starter) check(ctx context.Context) error {
 // noteFailOnEmpty passes the option to the master. A start does not inherit it, so that it can empty a target on purpose.
 func (s *starter) noteFailOnEmpty() {
 	isInherited := s.resume != nil && s.Changes.FailOnEmpty
-	s.Changes.FailOnEmpty = (s.failOnEmpty || isInherited) && !s.Spec.Repeats()
+	s.Changes.FailOnEmpty = (s.failOnEmpty || isInherited) && !s.Spec.Repeats() && !s.hasCompletedRows
 	s.Spec.FailsOnEmpty = s.Changes.FailOnEmpty
 }
 

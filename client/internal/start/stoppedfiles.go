@@ -31,37 +31,9 @@ func (s *starter) completeStoppedFiles(ctx context.Context) {
 	_, err = s.op.StoredSpec(ctx, s.root.Run(stopped.Run), stopped.Run)
 	switch {
 	case isSameJob:
-		err = s.repeatQuietly(ctx, stopped.Run)
+		s.complete(ctx, stopped.Run, s.repeatQuietly)
 	case !errors.Is(err, fs.ErrNotExist) && stopped.State == ledger.Committing: // its job may name the partition of its day
-		err = s.resumeQuietly(ctx, stopped.Run)
+		s.complete(ctx, stopped.Run, s.resumeQuietly)
 	default: // the changed job may hide other columns, so the old one must not read more rows
-		return
 	}
-	if err != nil {
-		s.op.Log.Info("an unfinished run was not completed", "of", stopped.Run, "err", err)
-		return
-	}
-	s.op.Step("the unfinished run %s is complete now", stopped.Run)
-}
-
-// repeatQuietly starts the job once under the id of another run. It sends no events, because a scheduler would take them
-// for events of the new run.
-func (s *starter) repeatQuietly(ctx context.Context, id string) (err error) {
-	quiet := *s.op.Env
-	quiet.Config.Notify = nil
-	op := quiet.Begin(id)
-	defer op.End(&err)
-	once := *s.Spec
-	once.Setting.Every = 0
-	retry := &starter{op: op, at: s.at, isStep: true}
-	retry.Run = id
-	retry.NoCheck = true
-	run, err := retry.start(ctx, func() error {
-		retry.Spec = &once
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	return awaitSuccess(ctx, run)
 }

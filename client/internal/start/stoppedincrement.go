@@ -12,7 +12,6 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/openrun"
 	"github.com/weft-hadoop/weft/client/internal/operation"
 	"github.com/weft-hadoop/weft/client/internal/restart"
-	"github.com/weft-hadoop/weft/client/internal/runhandle"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
@@ -31,24 +30,18 @@ func (s *starter) completeStoppedIncrements(ctx context.Context) {
 	if isDecidedByUser || s.Spec.OnlySyncs() {
 		return
 	}
-	report := func(run string, err error) {
-		if err != nil {
-			s.op.Log.Info("an unfinished run was not completed", "of", run, "err", err)
-		} else {
-			s.op.Step("the unfinished run %s is complete now", run)
-		}
-	}
+
 	own := slices.DeleteFunc(s.findStoppedIncrements(ctx), func(run string) bool { return s.findDamageOf(ctx, run) != nil })
 	for _, run := range own {
-		report(run, s.resumeQuietly(ctx, run))
+		s.complete(ctx, run, s.resumeQuietly)
 	}
 	for _, stopped := range s.findStoppedInLedgers(ctx) {
 		switch {
 		case slices.Contains(own, stopped.run) || stopped.run == s.Run:
 		case stopped.isHere:
-			report(stopped.run, s.resumeQuietly(ctx, stopped.run))
+			s.complete(ctx, stopped.run, s.resumeQuietly)
 		default:
-			report(stopped.run, s.repeatQuietly(ctx, stopped.run))
+			s.complete(ctx, stopped.run, s.repeatQuietly)
 		}
 	}
 }
@@ -184,28 +177,4 @@ func hasStoppedCommit(ctx context.Context, root checkpoint.Root, p checkpoint.Po
 	// The rows of a commit without output are visible already. Its rest, such as postSql, keeps no run from going on.
 	commit, err := folder.Commit(ctx)
 	return err == nil && slices.ContainsFunc(commit.Ops, func(op plugins.Op) bool { return op.Output != "" })
-}
-
-// resumeQuietly resumes another run, and waits for its success. It sends no events, because a scheduler would take them for
-// events of the new run.
-func (s *starter) resumeQuietly(ctx context.Context, id string) error {
-	quiet := *s.op.Env
-	quiet.Config.Notify = nil
-	stopped, err := runhandle.Find(ctx, &quiet, id, runhandle.OptionsAt(s.at))
-	if err != nil {
-		return err
-	}
-	resumed, err := Resume(ctx, stopped, ResumeOptions{NoCheck: true})
-	if err != nil {
-		return err
-	}
-	return awaitSuccess(ctx, resumed)
-}
-
-func awaitSuccess(ctx context.Context, resumed *runhandle.Run) error {
-	result, err := resumed.Wait(ctx, runhandle.WaitOptions{})
-	if err == nil && result.State != job.StateSucceeded {
-		return errors.New("the run has failed again")
-	}
-	return err
 }
