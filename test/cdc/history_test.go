@@ -61,7 +61,7 @@ func TestHistoryRefusesGapsUntilItIsTold(t *testing.T) {
 		run(0, "2 changes")
 		target.Exec(loseLedger)
 		lost := dbrig.NewUser(t, nil).HistoryOf(from, target.URL())
-		lost(2, "has no position")
+		lost(2, "use the state folder of the earlier runs")
 		lost(0, "has a gap", "--on-gap=restart")
 		target.Expect("SELECT _op, n, a FROM t ORDER BY _seq", "truncate|NULL|NULL", "copy|1|7", "update|2|7", "truncate|NULL|NULL", "copy|9|7")
 	})

@@ -77,3 +77,13 @@ func TestHistoryNoticesRestores(t *testing.T) {
 		target.Expect("SELECT _op, n FROM t ORDER BY _seq", "copy|1", "update|2", "truncate|NULL", "copy|2", "update|4")
 	})
 }
+
+func TestHistoryDoesNotBeginAgainInTheFolderOfANewDay(t *testing.T) {
+	source := dbrig.NewLoggedMariaDB(t).Exec(dbrig.NumberedTable, "INSERT INTO t VALUES (1, 1)")
+	days := t.TempDir() + "/t/dt=2026-03-0"
+	dbrig.NewUser(t, nil).HistoryOf(source.URL()+"/t", days+"1", "--format=csv")(0, "1 written")
+	source.Exec("DELETE FROM t")
+	next := dbrig.NewUser(t, nil).HistoryOf(source.URL()+"/t", days+"2", "--format=csv")
+	next(2, "historyName")
+	next(0, "1 change", "--reader=historyName=default")
+}

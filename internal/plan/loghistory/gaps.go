@@ -41,7 +41,11 @@ func (h *History) refuseGaps(gapAt func(table int) string) error {
 	if len(gaps) == 0 {
 		return nil
 	}
-	return refusal(plugins.ReasonPosition, remedy.Hint("nothing was written; %s", h.gapHint()), "the history would have a gap: %s", someGaps(gaps))
+	hint := h.gapHint()
+	if len(h.position.Marks) == 0 {
+		hint = remedy.Hint("use the state folder of the earlier runs if you have it. Otherwise %s", hint)
+	}
+	return refusal(plugins.ReasonPosition, remedy.Hint("nothing was written; %s", hint), "the history would have a gap: %s", someGaps(gaps))
 }
 
 // refuseLostLog refuses a run if the log continues the mark of no table.

@@ -113,8 +113,10 @@ func (h *History) areTargetsEmptied(ctx context.Context, p *checkpoint.LogPositi
 		if !p.Marks[t.name].IsFilled || t.settings.HistoryName != "" {
 			continue
 		}
-		err := t.spec.WithWriter(h.o.Registry, h.o.Run, h.o.Log, func(writer plugins.Writer) (err error) {
-			if info := plugins.TargetInfoOf(writer); info.FindRows != nil {
+		err := t.spec.WithWriter(h.o.Registry, h.o.Run, h.o.Log, func(writer plugins.Writer) error {
+			target, err := targetOf(ctx, writer)
+			info := plugins.TargetInfoOf(writer)
+			if areEmptied = false; err == nil && info.FindRows != nil && target == p.Marks[t.name].Target { // the folder of a new day is always empty
 				areEmptied, err = info.IsWiped(ctx)
 			}
 			return err
