@@ -48,10 +48,11 @@ Give the job file, or SOURCE and TARGET as for weft copy.`,
 				func() string { return loadsText(loads) + answersText(answers) })
 		},
 	}
-	f.addJobFlags(new(cobra.Command))
+	f.addCopyFlagsTo(cmd)
 	for _, name := range targetFlags {
-		cmd.Flags().AddFlag(f.ofJob.Lookup(name))
+		cmd.Flags().Lookup(name).Hidden = false
 	}
+
 	cmd.Flags().StringArrayVarP(&f.job.params, "param", "p", nil, "value of a variable, as name=value")
 	cmd.Flags().StringVar(&where.stateDir, "state-dir", "", "folder for the state of runs (default ~/.weft)")
 	cmd.Flags().StringVar(&where.cluster, clusterFlag, "", "for a target that cannot record its loads, ask the staging folder of weft submit")

@@ -94,7 +94,7 @@ func (e *env) loadJobsOfTarget(cmd *cobra.Command, f *copyFlags, list []string) 
 		return []*jobload.Job{j}, err
 	}
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
-		if flag.Name != "table" && slices.Contains(targetFlags, flag.Name) {
+		if flag.Name != "table" && f.ofJob.Lookup(flag.Name) != nil {
 			err = fmt.Errorf("--%s needs SOURCE and TARGET, because a job file says that itself", flag.Name)
 		}
 	})
