@@ -205,57 +205,59 @@ func continueFailedAppend(t *testing.T, release syncrig.Release) {
 	r.target.Expect(ids, "1", "7", "8")
 }
 
+func loadIncrement(flags ...string) []string {
+	return withState([]string{"copy", storedSource + "/t", storedTarget + "/t", "--incremental=id"}, flags...)
+}
+
+func loadTwoDays(mode string) func(*released) {
+	return func(r *released) {
+		r.source.Exec("CREATE TABLE t (id integer PRIMARY KEY)", "INSERT INTO t VALUES (10), (20)")
+		r.RunOld(0, loadIncrement(mode, "--logical-date=2020-03-01")...)
+		r.source.Exec("INSERT INTO t VALUES (30)")
+		r.RunOld(0, loadIncrement(mode, "--logical-date=2020-03-02")...)
+	}
+}
+
 func continuePosition(t *testing.T, release syncrig.Release) {
-	load := func(flags ...string) []string {
-		return withState([]string{"copy", storedSource + "/t", storedTarget + "/t", "--incremental=id"}, flags...)
-	}
-	twoDays := func(mode string) func(*released) {
-		return func(r *released) {
-			r.source.Exec("CREATE TABLE t (id integer PRIMARY KEY)", "INSERT INTO t VALUES (10), (20)")
-			r.RunOld(0, load(mode, "--logical-date=2020-03-01")...)
-			r.source.Exec("INSERT INTO t VALUES (30)")
-			r.RunOld(0, load(mode, "--logical-date=2020-03-02")...)
-		}
-	}
 	t.Run("append", func(t *testing.T) {
-		r := fromRelease(t, release, "sqlite", "counted-ranges", twoDays("--append"))
+		r := fromRelease(t, release, "sqlite", "counted-ranges", loadTwoDays("--append"))
 		r.source.Exec("INSERT INTO t VALUES (15), (40)")
-		r.says(0, "", load("--append", "--logical-date=2020-03-01")) // an old day takes no new rows
+		r.says(0, "", loadIncrement("--append", "--logical-date=2020-03-01")) // an old day takes no new rows
 		r.target.Expect(allIDs, "10", "20", "30")
-		r.says(0, "", load("--append", "--logical-date=2020-03-03"))
+		r.says(0, "", loadIncrement("--append", "--logical-date=2020-03-03"))
 		r.target.Expect(allIDs, "10", "15", "20", "30", "40")
 	})
 	t.Run("upsert", func(t *testing.T) {
 		r := fromRelease(t, release, "sqlite", "look-back-killed-"+afterPlan.Name, func(r *released) {
-			twoDays("--upsert")(r)
+			loadTwoDays("--upsert")(r)
 			r.source.Exec("INSERT INTO t VALUES (15), (40)")
-			r.KillOld(afterPlan, load("--upsert"))
+			r.KillOld(afterPlan, loadIncrement("--upsert"))
 		})
 		lacksDigests := release == syncrig.Release080 // so the look-back writes all of its rows
 		r.says(0, pick.If(lacksDigests, "rows of the look-back: 4", ""), withState([]string{"resume", syncrig.KilledRun}))
 		r.target.Expect(allIDs, "10", "15", "20", "30", "40")
 		r.source.Exec("INSERT INTO t VALUES (25), (50)")
-		r.says(0, pick.If(lacksDigests, "rows of the look-back: 6", ""), load("--upsert")) // the counts show a late row
+		r.says(0, pick.If(lacksDigests, "rows of the look-back: 6", ""), loadIncrement("--upsert")) // the counts show a late row
 		r.target.Expect(allIDs, "10", "15", "20", "25", "30", "40", "50")
 	})
 	t.Run("erased", func(t *testing.T) {
-		r := fromRelease(t, release, "sqlite", "counted-ranges", twoDays("--append"))
+		r := fromRelease(t, release, "sqlite", "counted-ranges", loadTwoDays("--append"))
 		r.target.Exec("DELETE FROM t WHERE id = 20")
 		r.source.Exec("INSERT INTO t VALUES (40)")
-		r.says(0, " 1 read", load("--upsert"))
+		r.says(0, " 1 read", loadIncrement("--upsert"))
 		r.source.Exec("INSERT INTO t VALUES (25)")
-		r.says(0, " 1 read", load("--upsert"))
+		r.says(0, " 1 read", loadIncrement("--upsert"))
 		r.target.Expect(allIDs, "10", "25", "30", "40")
 	})
 	t.Run("begun", func(t *testing.T) { // the next start finds the killed run, although it has another id
 		r := fromRelease(t, release, "sqlite", "increment-killed-"+inUnit.Name, func(r *released) {
 			r.addRows()
 			r.target.Exec("CREATE TABLE t (id bigint, part text, note text)")
-			r.KillOld(inUnit, load(smallUnits...))
+			r.KillOld(inUnit, loadIncrement(smallUnits...))
 		})
 		r.target.Expect("SELECT count(*) BETWEEN 1 AND 29 FROM t", "1")
 		r.source.Exec("INSERT INTO t VALUES (31, 'p1', 'private')")
-		r.says(0, "", load(smallUnits...))
+		r.says(0, "", loadIncrement(smallUnits...))
 		r.target.Expect(allIDs, idsUpTo(31)...)
 	})
 }

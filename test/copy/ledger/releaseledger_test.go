@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
 	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
@@ -217,4 +218,30 @@ func TestMemoriesContinueRelease090(t *testing.T) {
 		r.says(0, "", appendFile("2.csv", "--skip-last-rows=1"))
 		r.target.Expect(allIDs, idsUpTo(4)...)
 	})
+}
+
+// The first run of this release takes the position over. A kill at any of its fault points must leave a job that goes on.
+func TestKilledUpgradeContinuesRelease090(t *testing.T) {
+	points := dbrig.Program.PointsFor(t)
+	for _, loss := range []string{"", "DELETE FROM _weft_checkpoint"} { // then only the state folder has the position
+		for skip, wasKilled := 0, true; wasKilled; skip++ {
+			r := fromRelease(t, syncrig.Release090, "sqlite", "counted-ranges", loadTwoDays("--append"))
+			if loss != "" {
+				r.target.Exec(loss)
+			}
+			r.source.Exec("INSERT INTO t VALUES (40)")
+			points.Kill(t, "copy.*", skip)
+			wasKilled = r.Run(loadIncrement("--append")...).Code != 0
+			points.Disarm(t)
+			if skip == 0 && !wasKilled {
+				t.Fatal("the run has passed no fault point")
+			}
+			r.source.Exec("INSERT INTO t VALUES (50)")
+			r.says(0, "", loadIncrement("--append"))
+			r.target.Expect(allIDs, "10", "20", "30", "40", "50")
+			if t.Failed() {
+				t.Fatalf("the run was killed at point %d, after %q", skip, loss)
+			}
+		}
+	}
 }
