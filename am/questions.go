@@ -82,6 +82,7 @@ func (m *Master) postQuestion(ctx context.Context, table *job.Table, q question.
 		if head == nil || err != nil {
 			return err
 		}
+		hasOtherMachines = q.Kind.FollowsLoss()
 		for _, l := range slices.Backward(head.Loads) {
 			if l.Run != o.Run {
 				_, err := o.Root.Run(job.WithoutTableRuns(l.Run)).Spec(ctx)

@@ -147,7 +147,7 @@ func TestAnswerHoldsForOneOfManyTables(t *testing.T) {
 	sync := []string{"sync", n.source, n.target}
 	n.run(sync...).want(t, 0)
 	n.exec(n.source, "DELETE FROM t WHERE id > 10; DELETE FROM u WHERE id > 20")
-	n.refused(1, sync...)
+	n.refused(2, sync...)
 	n.accept("-o", "json").want(t, 0, `"table":"u"`, `"kind":"mass-delete"`, `"count":1980`, `"total":2000`, `"name":"delete"`)
 	n.accept("delete").want(t, 2, "2 tables have a question")
 	n.accept("delete", "--table", "t").want(t, 0, "table t")
@@ -164,7 +164,7 @@ func TestAcceptedMassDeleteInLinkedTables(t *testing.T) {
 	sync := []string{"sync", n.source, n.target, "--with", "all"}
 	n.run(sync...).want(t, 0)
 	n.exec(n.source, "DELETE FROM child WHERE id > 10; DELETE FROM t WHERE id > 10")
-	n.refused(1, sync...)
+	n.refused(2, sync...)
 	n.accept("delete", "--table", "*").want(t, 0, "table t", "table child")
 	n.run(sync...).want(t, 0)
 	n.hasRows(n.target+"/t", 10)
@@ -248,7 +248,7 @@ func TestAcceptedOldDayOfAnIncrement(t *testing.T) {
 	n.run(load("2")...).want(t, 0)
 	n.exec(n.source, "INSERT INTO t (a) VALUES ('y')")
 	n.file("days/days/dt=2026-03-01/old.csv", "id,a\n-1,x\n")
-	n.run(load("1")...).want(t, 2, "weft accept night-2", "must not take the new rows")
+	n.run(load("1")...).want(t, 2, "weft accept ", "lets you decide", "must not take the new rows")
 	n.accept("replace").want(t, 0)
 	n.run(load("1")...).want(t, 0, "1 written")
 }

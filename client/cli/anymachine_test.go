@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"errors"
+	"fmt"
 	"os"
 	"regexp"
 	"strings"
@@ -92,4 +94,49 @@ func TestRefusedMassDeleteHasOneExitCode(t *testing.T) {
 	sync("").want(t, errcode.ExitUsage, "E3030")
 	n.change("INSERT INTO unchanged VALUES (2)")
 	sync("").want(t, errcode.ExitFailed, "E3030") // the other table has changed
+}
+
+// The folder of a new day is empty, so only the record that all days share shows the earlier ones.
+func TestLostLedgerOfDailyFolders(t *testing.T) {
+	t.Parallel()
+	for _, target := range []string{"/out/t/dt=2026-03-0%d", "/out/2026-03-0%d/t"} {
+		for _, isRestored := range []bool{false, true} {
+			n := newNights(t)
+			ledger, backup := n.dir+"/out/.weft-ledger-t", t.TempDir()
+			words := func(verb string, day int, more ...string) []string {
+				return append([]string{verb, "sqlite:" + n.dir + "/shop.db/t", n.dir + fmt.Sprintf(target, day), "--format=csv", "--incremental=id"}, more...)
+			}
+			n.elsewhere(words("copy", 1)...).want(t, 0)
+			err := os.CopyFS(backup, os.DirFS(ledger))
+			n.change("INSERT INTO t (id) VALUES (2001)")
+			n.elsewhere(words("copy", 2)...).want(t, 0, " 1 written")
+			err = errors.Join(err, os.RemoveAll(ledger))
+			if isRestored {
+				err = errors.Join(err, os.CopyFS(ledger, os.DirFS(backup)))
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			n.change("INSERT INTO t (id) VALUES (2002)")
+			n.elsewhere(words("copy", 3)...).want(t, errcode.ExitUsage, "weft accept sqlite:", "up to 2001")
+			n.elsewhere(words("accept", 3, "continue")...).want(t, 0, "accepted: ")
+			n.elsewhere(words("copy", 3)...).want(t, 0, " 1 written")
+			n.elsewhere(words("loads", 3)...).want(t, 0, "committed")
+		}
+	}
+}
+
+func TestLostLedgerOfAnInboxWithDailyFolders(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	night := func(day string) ran {
+		write(t, n.dir+"/in-"+day+".csv", "day\n"+day+"\n")
+		return n.elsewhere("copy", n.dir+"/in-*.csv", n.dir+"/out/t/dt=2026-03-"+day, "--format=csv", "--append", "--new-files")
+	}
+	night("01").want(t, 0, " 1 written")
+	night("02").want(t, 0, " 1 written")
+	if err := os.RemoveAll(n.dir + "/out/.weft-ledger-t"); err != nil {
+		t.Fatal(err)
+	}
+	night("03").want(t, errcode.ExitFailed, "was deleted or restored")
 }

@@ -45,8 +45,8 @@ func (s *shop) follow(refused ran, before, pattern, value string) {
 }
 
 const (
-	resetHint = `weft position reset shop.*?--state-dir [\w/.-]*\w`
-	setHint   = `weft position set shop.*?--state-dir [\w/.-]*\w`
+	resetHint = `weft position reset .*?--state-dir [\w/.-]*\w`
+	setHint   = `weft position set .*?--state-dir [\w/.-]*\w`
 	eventIDs  = "SELECT string_agg(id::text, ',' ORDER BY id) FROM events"
 )
 

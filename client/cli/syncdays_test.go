@@ -61,15 +61,6 @@ func (n *nights) wantRows(target string, want int) {
 	}
 }
 
-// codeOfMassDelete is the exit code of a refused sync that has read rows. A job with many tables does not promise that it
-// has changed nothing.
-func codeOfMassDelete(source string) int {
-	if source == "" {
-		return 1
-	}
-	return 2
-}
-
 // A scheduler repeats its command with the same run id, so the hint of a refusal must work with that id.
 func TestRefusedSyncGoesOnUnderItsRunID(t *testing.T) {
 	t.Parallel()
@@ -106,7 +97,7 @@ func TestSnapshotsInDatedFiles(t *testing.T) {
 
 		n.change("DELETE FROM t WHERE id > 10")
 		for _, refused := range []int{4, 5} {
-			sync(refused).want(t, codeOfMassDelete(source), "E3030", "would get only 10 rows", "has 1800")
+			sync(refused).want(t, 2, "E3030", "would get only 10 rows", "has 1800")
 			n.wantRows(day(refused), 0)
 		}
 		sync(5, "--allow-mass-delete").want(t, 0)
@@ -189,7 +180,7 @@ func TestKeepDaysRemovesTheOldestSnapshots(t *testing.T) {
 
 		// A refused day removes nothing, and a back-fill no later day.
 		n.change("DELETE FROM t WHERE id > 10")
-		sync(21, "--keep-days=1").want(t, codeOfMassDelete(source), "E3030")
+		sync(21, "--keep-days=1").want(t, 2, "E3030")
 		sync(3, "--keep-days=3", "--allow-mass-delete").want(t, 0, "older than the days that the job keeps")
 		n.wantRows(day(3), 0)
 		sync(3, "--keep-days=1", "--allow-mass-delete", "--replace-old-day").want(t, 0)

@@ -265,6 +265,7 @@ func TestAgainReplacesTheFilesOfEachTable(t *testing.T) {
 	inside, _ := filepath.Glob(s.dir + "/out/*/.weft-*") // the patterns are valid
 	beside, _ := filepath.Glob(s.dir + "/out/.weft-*")
 	beside = slices.DeleteFunc(beside, isInLedger)
+	inside = slices.DeleteFunc(inside, func(name string) bool { return strings.Contains(name, "/.weft-synced-") }) // the stamp of the ledger
 	if len(inside)+len(beside) > 0 {
 		t.Errorf("replaced files: %v, %v", inside, beside)
 	}

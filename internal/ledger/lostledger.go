@@ -34,10 +34,13 @@ func (d *decision) lostLedger() *Verdict {
 	if d.facts.IsClosed && len(d.facts.Loads) == 0 && !d.Permits(question.ClosedLedger) {
 		return refuse(Closed, nil)
 	}
-	if !d.Permits(question.LostLedger) && (d.facts.IsIncomplete || d.ask(HasLostLoads, nil)) && !d.ask(IsTargetEmpty, nil) {
-		return refuse(Lost, nil)
+	if d.Permits(question.LostLedger) || !d.facts.IsIncomplete && !d.ask(HasLostLoads, nil) {
+		return nil
 	}
-	return nil
+	if d.Part == "" && d.ask(IsTargetEmpty, nil) { // an empty partition says nothing about the others
+		return nil
+	}
+	return refuse(Lost, nil)
 }
 
 // Perishable describes a store from which a cleaner may remove old texts.

@@ -34,8 +34,10 @@ const maxAppends = 100
 // stores nothing.
 type Appends struct {
 	target Target
-	place  string // the digest in checkpoint.StoredPosition
-	log    *slog.Logger
+	// days, if not nil, is a second record that the folders of all days share. It answers where their own has nothing.
+	days  *Target
+	place string // the digest in checkpoint.StoredPosition
+	log   *slog.Logger
 }
 
 // AppendsOf returns nil if the target has no record, and for a sync. A job of FlinkX or DataX leaves nothing but its rows,
@@ -53,7 +55,8 @@ func AppendsOf(ctx context.Context, spec *job.Spec, writer plugins.Writer, log *
 		log = slog.New(slog.DiscardHandler)
 	}
 	a, place := &Appends{target: target, log: log}, info.Target
-	if place.Name == "" && info.Folder != nil {
+	isFolder := place.Name == "" && info.Folder != nil
+	if isFolder {
 		if place.Name, err = info.Folder(ctx); err != nil {
 			return nil, a.tolerate(err)
 		}
@@ -63,7 +66,9 @@ func AppendsOf(ctx context.Context, spec *job.Spec, writer plugins.Writer, log *
 		if err != nil {
 			return nil, a.tolerate(err)
 		}
-		if shared != nil {
+		if shared != nil && isFolder {
+			a.days = &Target{writer: target.writer, plugin: shared}
+		} else if shared != nil {
 			a.target.plugin, place.Partition = shared, ""
 		}
 	}
@@ -100,18 +105,33 @@ func (a *Appends) Find(ctx context.Context, own checkpoint.TargetPosition, store
 	if err != nil {
 		return found, a.tolerate(err)
 	}
-	found.Positions = now.Appends
-	if at := slices.IndexFunc(now.Appends, own.HasKeyOf); at >= 0 {
-		found.Own = &now.Appends[at]
+	found.add(now.Appends, own)
+	if stored != nil && stored.Target == a.place && stored.HasKeyOf(own) {
+		if isRestored, err := a.isRestored(ctx, now, found.Own, stored.TargetPosition); isRestored {
+			found.Lost = &stored.TargetPosition
+			return found, err
+		} else if err != nil {
+			return found, err
+		}
 	}
-	if stored == nil || stored.Target != a.place || !stored.HasKeyOf(own) {
+	if a.days == nil {
 		return found, nil
 	}
-	isRestored, err := a.isRestored(ctx, now, found.Own, stored.TargetPosition)
-	if isRestored {
-		found.Lost = &stored.TargetPosition
+	ofDays, err := a.days.load(ctx)
+	found.add(ofDays.Appends, own)
+	return found, a.tolerate(err)
+}
+
+// add takes those positions of a record whose keys are new.
+func (f *AppendsFound) add(list []checkpoint.TargetPosition, own checkpoint.TargetPosition) {
+	for _, p := range list {
+		if slices.ContainsFunc(f.Positions, p.HasKeyOf) {
+			continue
+		}
+		if f.Positions = append(f.Positions, p); p.HasKeyOf(own) {
+			f.Own = &p
+		}
 	}
-	return found, err
 }
 
 // isRestored reports whether the target has gone back to a time before it accepted a position.
@@ -139,7 +159,7 @@ func (a *Appends) HasRows(ctx context.Context) (bool, error) {
 
 // MayHaveRows is HasRows, but also true for a partition, because earlier runs may have written other ones.
 func (a *Appends) MayHaveRows(ctx context.Context) (bool, error) {
-	if partition := plugins.TargetInfoOf(a.target.writer).Target.Partition; partition != "" && partition != "/" {
+	if partition := plugins.TargetInfoOf(a.target.writer).Target.Partition; partition != "" && partition != "/" || a.days != nil {
 		return true, nil
 	}
 	return a.HasRows(ctx)
@@ -194,8 +214,23 @@ func (a *Appends) AddTo(ctx context.Context, ops []plugins.Op, p checkpoint.Targ
 	return nil
 }
 
+// Announce precedes the rows of a run that adds them at once. p has the stamp of a ledger that knows the run. So the rows of a
+// killed run are noticed even if that ledger is lost. The record of a table that weft has just created belongs to its copy.
+func (a *Appends) Announce(ctx context.Context, p checkpoint.TargetPosition) error {
+	if a == nil {
+		return nil
+	}
+	p.IsUnfinished = true
+	return a.tolerate(a.target.update(ctx, func(now *loadedRecord) error {
+		if now.exists || !now.stored.IsCreated {
+			now.put(p)
+		}
+		return nil
+	}))
+}
+
 // Begin precedes the operations of a commit. It leaves a target without a record alone, because that may not exist yet.
-// The stamp of a ledger needs no such step.
+// A position with the stamp of a ledger needs no such step.
 func (a *Appends) Begin(ctx context.Context, ops []plugins.Op, p checkpoint.TargetPosition) error {
 	if a == nil || len(ops) == 0 || ops[len(ops)-1].Record != nil || p.Ledger != "" {
 		return nil
@@ -219,5 +254,15 @@ func (a *Appends) Finish(ctx context.Context, p checkpoint.TargetPosition) (*che
 	if err != nil || accepted == nil {
 		return nil, a.tolerate(err)
 	}
+	if a.days != nil {
+		err = a.days.update(ctx, func(now *loadedRecord) error {
+			now.put(p)
+			return nil
+		})
+		if err := a.tolerate(err); err != nil {
+			return nil, err
+		}
+	}
+
 	return &checkpoint.StoredPosition{TargetPosition: *accepted, Target: a.place}, nil
 }

@@ -89,13 +89,16 @@ func (r *Run) claimRows(ctx context.Context) error {
 
 // announceIncrement lets the next start of the job continue this run, if it stops with some of its rows visible.
 func (r *Run) announceIncrement(ctx context.Context) error {
-	if r.load == nil || r.isResumed || r.plan.Increment == nil || r.plan.Increment.KeepsPosition {
-		return nil
-	}
-	if request := &r.load.request; !request.IsDirect || !request.AddsRows() {
+	if r.isResumed || !r.addsIncrementAtOnce() {
 		return nil
 	}
 	return r.Root.AddBegunRun(ctx, r.Spec.Name, r.plan)
+}
+
+// addsIncrementAtOnce reports whether the rows of the run are visible before it moves its position.
+func (r *Run) addsIncrementAtOnce() bool {
+	movesPosition := r.plan.Increment != nil && !r.plan.Increment.KeepsPosition
+	return movesPosition && r.load != nil && r.load.request.IsDirect && r.load.request.AddsRows()
 }
 
 // position returns the position of the plan. It is in the ledger if the run has an entry there.

@@ -91,6 +91,9 @@ func (r *Run) prepareAll(ctx context.Context, state *checkpoint.State) error {
 	if err := r.refuseOldBlocks(state); err != nil { // only a prepared target can be fenced and discarded
 		return err
 	}
+	if err := r.announceInTarget(ctx, state); err != nil {
+		return err
+	}
 	return r.suspendKeys(ctx)
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/weft-hadoop/weft/am/commit"
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/plan/increment"
 	"github.com/weft-hadoop/weft/internal/plan/loghistory"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
@@ -19,6 +20,10 @@ func (r *Run) targetPosition(ctx context.Context) (p commit.TargetPosition, _ er
 	switch {
 	case r.plan.Increment != nil:
 		p.Position, p.Note = increment.TargetPosition(r.Spec, r.plan), r.position().Accept
+		if r.addsIncrementAtOnce() && r.load.target.IsInTarget && jobledger.SharesPositions(r.Spec) {
+			p.Position.Ledger, p.Position.Revision = r.load.stamp.Ledger, r.load.stamp.Revision
+		}
+
 	case r.plan.History != nil:
 		position, file := loghistory.TargetPosition(r.Spec, r.Registry, r.Root, r.plan, r.o.Range)
 		p.Position, p.Note = position, file.Write
@@ -34,6 +39,20 @@ func (r *Run) targetPosition(ctx context.Context) (p commit.TargetPosition, _ er
 		return err
 	})
 	return p, err
+}
+
+// announceInTarget follows openLoad, and precedes the first row; see tablesync.Appends.Announce.
+func (r *Run) announceInTarget(ctx context.Context, state *checkpoint.State) error {
+	if !r.addsIncrementAtOnce() || len(state.Splits) > 0 || r.plan.Increment.From == r.plan.Increment.Until {
+		return nil
+	}
+	p, err := r.targetPosition(ctx)
+	if err != nil || p.Position.Ledger == "" {
+		return err
+	}
+	return retry.Insist(ctx, r.Log, step.PrepareDeadline, "store the position in the target", func(ctx context.Context) error {
+		return p.Appends.Announce(ctx, p.Position)
+	})
 }
 
 // keyOfStamp names the ledger, because a clone of a table may have its record.

@@ -1,6 +1,7 @@
 package filetarget
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // The ledger of a folder is beside it. There it outlasts the removal of the folder, and a pattern such as dir/* does not
@@ -29,6 +31,8 @@ const (
 // partitionFolders matches the end of a path that names a partition or a day.
 var partitionFolders = lazyregexp.New(`(/[^/]+=[^/]*|/(19|20|21)\d\d([-_.T]?\d\d){0,5}(/\d\d?){0,4})+$`)
 
+var hasYear, digits = lazyregexp.New(`[/=](19|20|21)\d\d`), lazyregexp.New(`\d+`)
+
 var _ ledger.Keeper = (*Target)(nil)
 
 // LedgerHome implements ledger.Keeper. Single files and file servers have no ledger, because others take their files away.
@@ -36,15 +40,10 @@ func (t *Target) LedgerHome(ctx context.Context) (*ledger.Home, error) {
 	if err := t.openFS(ctx); err != nil || t.Single.Name != "" || t.isFileServer() {
 		return nil, err
 	}
-	table := partitionFolders().ReplaceAllString(t.at.Name, "")
-	if table == "" {
-		table = t.at.Name
-	}
-	allParts, parent := table, path.Dir(table)
+	table, allParts := t.foldersOfTable()
 	place := t.ledgerPlaceOf(table, table != t.at.Name)
-	if aboveDays := partitionFolders().ReplaceAllString(parent, ""); aboveDays != parent && aboveDays != "" {
-		allParts = aboveDays
-		place.beside.Dir = path.Join(aboveDays, ledgerPrefix+path.Base(table))
+	if allParts != table {
+		place.beside.Dir = path.Join(allParts, ledgerPrefix+path.Base(table))
 		place.beside.IsFlat = true
 		place.inside = nil // the folder of one day cannot hold the ledger of all
 	}
@@ -55,6 +54,33 @@ func (t *Target) LedgerHome(ctx context.Context) (*ledger.Home, error) {
 		home.Part = path.Join(home.Part, t.Scope+"*"+t.ScopeExtension)
 	}
 	return home, nil
+}
+
+// foldersOfTable returns the folder that has the name of the table, and the one that holds all its partitions or days.
+func (t *Target) foldersOfTable() (table, allParts string) {
+	table = cmp.Or(partitionFolders().ReplaceAllString(t.at.Name, ""), t.at.Name)
+	parent := path.Dir(table)
+	if aboveDays := partitionFolders().ReplaceAllString(parent, ""); aboveDays != parent && aboveDays != "" {
+		return table, aboveDays
+	}
+	return table, table
+}
+
+// TableRecord implements abilities.TableRecorder for the folder of a day. That is new each night, so its own record cannot show
+// that the ledger has lost the earlier days.
+func (t *Target) TableRecord(ctx context.Context) (plugins.SyncTarget, error) {
+	if err := t.openFS(ctx); err != nil || t.Single.Name != "" || t.isFileServer() {
+		return nil, err
+	}
+	_, allParts := t.foldersOfTable()
+	part := strings.TrimPrefix(t.at.Name, allParts)
+	if !hasYear().MatchString(part) {
+		return nil, nil
+	}
+	days := t.WithRecordOf("days " + digits().ReplaceAllString(part, ""))
+	days.fs, days.store, days.at = t.fs, t.store, t.at
+	days.at.Name = allParts
+	return days, nil
 }
 
 // TableKind says what the folder of a Table holds.

@@ -80,7 +80,7 @@ func (t *Target) PutAnswer(ctx context.Context, choice question.Choice, by strin
 	return put()
 }
 
-// PutQuestion lets any machine answer a refusal of the run. A run without a chosen id begins no ledger for that. It returns the
+// PutQuestion lets any machine answer a refusal of the run. A run without a chosen id begins a ledger for that only in the place of a lost one. It returns the
 // head, or nil if the target cannot keep the question.
 func (t *Target) PutQuestion(ctx context.Context, q question.Question, cause string, isOfAllTables bool) (h *ledger.Head, _ error) {
 	if !t.IsInTarget {
@@ -92,7 +92,7 @@ func (t *Target) PutQuestion(ctx context.Context, q question.Question, cause str
 		if h, err = t.Read(ctx); err != nil {
 			return err
 		}
-		if h.Number == 0 && !t.Spec.Start.IsNamed && q.Kind != question.LostLedger {
+		if h.Number == 0 && !t.Spec.Start.IsNamed && !q.Kind.FollowsLoss() {
 			return ledger.ErrNotPrepared
 		}
 		if !h.PutQuestion(open, job.IsRoundID(job.WithoutTableRuns(t.Run))) {

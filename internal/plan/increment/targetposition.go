@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -28,7 +29,7 @@ import (
 //   - Another job has written since the restore, and the target is no SQL database.
 //
 // It misses a lost state folder if the job has another name, positionName or source server, because the key of its
-// position differs then. It also misses one if the target is the new table or folder of a day, and has no ledger.
+// position differs then. It also misses one if the target is the new table of a day.
 
 // ErrUnknownRun is part of the refusal of a run whose state folder lacks a run that the target names.
 var ErrUnknownRun = errors.New("the state folder does not know that run, so it was lost or restored, or it is another one")
@@ -86,11 +87,7 @@ func (s *search) checkRecord(ctx context.Context) error {
 			s.overruleInTarget(unknown) // the job begins again in an emptied target
 			return err
 		}
-		if s.needsEmptyTarget() {
-			if hasRows, err := appends.HasRows(ctx); hasRows || err != nil {
-				return err // requireEmptyTarget refuses the run
-			}
-		}
+
 		return s.refuseUnknown(ctx, unknown)
 	})
 }
@@ -156,15 +153,35 @@ func (s *search) unknownPositions(ctx context.Context, found tablesync.AppendsFo
 		key, value := overruledAs(p)
 		return !p.HasKeyOf(own) && !mayContinue || s.Stream.Overruled[key] == value || isKnown(s.positions, p) || isKnown(s.inLedger, p)
 	})
-	if len(unknown) == 0 {
-		return nil, nil
+	unknown, err := s.withoutAnnounced(ctx, unknown)
+	if len(unknown) == 0 || err != nil {
+		return nil, err
 	}
 	now := searchOf(s.Options, &StartPoint{SourceKey: s.SourceKey, Stream: s.Stream}, nil) // a run may have ended since the search
 	if err := now.readLedger(ctx, false); err != nil {
 		return nil, err
 	}
-	err := now.readPositions(ctx)
+	err = now.readPositions(ctx)
 	return slices.DeleteFunc(unknown, func(p checkpoint.TargetPosition) bool { return isKnown(now.positions, p) }), err
+}
+
+// withoutAnnounced leaves out the unfinished runs that the ledger knows, because its rules decide about their rows.
+func (s *search) withoutAnnounced(ctx context.Context, list []checkpoint.TargetPosition) ([]checkpoint.TargetPosition, error) {
+	isAnnounced := func(p checkpoint.TargetPosition) bool { return p.IsUnfinished && p.Ledger != "" }
+	if !slices.ContainsFunc(list, isAnnounced) {
+		return list, nil
+	}
+	var now ledger.Stamp
+	err := s.withLedger(ctx, s.Options, func(l *positionLedger) error {
+		head, err := l.Read(ctx)
+		if err == nil {
+			now = head.Stamp()
+		}
+		return err
+	})
+	return slices.DeleteFunc(list, func(p checkpoint.TargetPosition) bool {
+		return isAnnounced(p) && now.Follows(ledger.Stamp{Ledger: p.Ledger, Revision: p.Revision})
+	}), err
 }
 
 // isKnown reports whether the history of any position has the run that a target names.
@@ -200,7 +217,7 @@ func (s *search) refuseUnknown(ctx context.Context, unknown []checkpoint.TargetP
 	hint := remedy.Hint("use the state folder of that run if you have it. Otherwise, if the target has the rows of this job up to %s, %s continues after them. "+
 		"If it has none of them, %s reads them all", at, s.setCommand(at), s.resetCommand())
 	if furthest.IsUnfinished {
-		hint = remedy.Hint("that run has not ended its commit, so the target may have all, some or none of its rows. "+
+		hint = remedy.Hint("that run has not ended, so the target may have all, some or none of its rows. "+
 			"Make the target complete up to a VALUE of %s, without later rows; %s continues there", s.Stream.Source.Column, s.setCommand("VALUE"))
 	}
 	refusal := s.object(hint, "run %s has added rows to %s that this run would write again: %w", job.WithoutTableRuns(furthest.Run), fullName(s.Stream.Target), ErrUnknownRun)

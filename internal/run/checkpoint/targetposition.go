@@ -25,10 +25,10 @@ type TargetPosition struct {
 	Location string `json:"location,omitempty"`
 	// Seq is the first _seq of the run of a history.
 	Seq int64 `json:"seq,omitempty"`
-	// Ledger and Revision are set in place of the fields above, for a load that has no position; see ledger.Stamp.
+	// Ledger and Revision are the ledger.Stamp of a load that has no position, or that adds its rows at once.
 	Ledger   string `json:"ledger,omitempty"`
 	Revision int64  `json:"revision,omitempty"`
-	// IsUnfinished says that the commit of the run has begun, and has not ended.
+	// IsUnfinished says that the run may have added only some of its rows.
 	IsUnfinished bool `json:"unfinished,omitempty"`
 	// Number grows with each change of a position in the record.
 	Number int64 `json:"number"`

@@ -24,3 +24,6 @@ func (p Permitted) Permits(kind Kind) bool {
 
 // With returns the permissions with one more.
 func (p Permitted) With(kind Kind) Permitted { return append(slices.Clip(p), kind) }
+
+// FollowsLoss reports whether a kind is asked when the target has rows of runs that nothing else knows.
+func (k Kind) FollowsLoss() bool { return k == LostLedger || k == UnclearPosition }

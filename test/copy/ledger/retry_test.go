@@ -220,8 +220,35 @@ func TestNextNightCompletesAKilledIncrement(t *testing.T) {
 
 		addNight()
 		s.killAt("close.journal.before", 2, cron).Want(t, -1)
+		s.Says(0, "rows written: 30", append(cron, "--fail-on-empty")...)
+
+		addNight()
+		s.killAt("close.journal.before", 2, cron).Want(t, -1)
 		if output := s.Start(append(cron, "--drop=night")...).Wait(t); output.Code == 0 || strings.Contains(output.Stderr, "is complete now") {
 			t.Errorf("%s: a changed job has continued the run of the old one:\n%s", name, output.Stderr)
+		}
+	}
+}
+
+// The checkpoints are lost together with the ledger, so only the record still shows the rows of the killed run.
+func TestKilledIncrementIsNoticedWithoutItsLedger(t *testing.T) {
+	for _, name := range []string{"sqlite", "postgresql"} {
+		for _, nightsBefore := range []int{0, 1} {
+			s, state := localTargets[name](t), "--state-dir="+t.TempDir()
+			cron := []string{"copy", s.source.URL() + "/t", s.target, "--incremental=id", "--after=0", "--slots=1", "--setting=unitBytes=100"}
+			if s.addNight(1); nightsBefore > 0 {
+				s.Says(0, "30 written", append(cron, state)...)
+				s.addNight(2)
+			}
+			s.killAt("close.journal.before", 2, append(cron, state)).Want(t, -1)
+			s.database.Exec("DELETE FROM _weft_checkpoint")
+			for _, folder := range []string{"--state-dir=" + t.TempDir(), state} {
+				s.Says(2, "may have all, some or none of its rows", append(cron, folder)...)
+			}
+			s.database.Exec("DELETE FROM t")
+			s.Says(0, "", "position", "reset", cron[1], cron[2], "--incremental=id", state)
+			s.Says(0, "", append(cron, state)...)
+			s.wantRows(rowsOf(false, []int{1, 2}[:nightsBefore+1]...))
 		}
 	}
 }
