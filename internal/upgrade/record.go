@@ -136,3 +136,6 @@ func RecordTableOfClickHouse(table string, hasColumn func(name string) bool) str
 	}
 	return "ALTER TABLE " + table + " ADD COLUMN IF NOT EXISTS record String, ADD COLUMN IF NOT EXISTS design String"
 }
+
+// VisibleRecordFile is the name that the record had in its hidden folder up to 0.9.0. Spark reads such a file for the pattern dir/*.
+const VisibleRecordFile = "record"

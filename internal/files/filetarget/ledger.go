@@ -80,6 +80,8 @@ func (t *Target) TableRecord(ctx context.Context) (plugins.SyncTarget, error) {
 	days := t.WithRecordOf("days " + digits().ReplaceAllString(part, ""))
 	days.fs, days.store, days.at = t.fs, t.store, t.at
 	days.at.Name = allParts
+	days.RecordsAreFiles = true // the pattern table/*/* would match a file in a folder
+
 	return days, nil
 }
 

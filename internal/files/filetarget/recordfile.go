@@ -13,24 +13,28 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/upgrade"
 )
 
 // The record of a folder is in that folder, so that it is moved, restored and removed together with the rows. It has three forms:
 //
 //	.weft-synced-HASH                             a file that contains the record
 //	.weft-synced-HASH.REVISION.DIGEST.1of3.TEXT   empty files whose names contain its pieces
-//	.weft-synced-HASH.d/record                    a file in a hidden folder
+//	.weft-synced-HASH.d/.record                   a hidden file in a hidden folder
 //
 // The command hadoop fs -cat 'dir/*' also prints hidden files. So text files in Hadoop get the second form. Its newest
 // complete revision counts. The first form counts if both exist, because a writer removes it last.
 //
 // The pattern dir/* of DuckDB also matches hidden files, but no folders. So Parquet files outside of Hive get the third form.
-// The first form counts here too, for the same reason.
+// So do the stamps of a local folder, which each nightly append leaves. The first form counts here too, for the same reason.
 
 // recordFolderSuffix ends the name of the folder of the third form.
 const recordFolderSuffix = ".d"
 
-func inRecordFolder(name string) string { return path.Join(name+recordFolderSuffix, "record") }
+// inRecordFolder returns the file of the third form, and its former name.
+func inRecordFolder(name string) (file, former string) {
+	return path.Join(name+recordFolderSuffix, ".record"), path.Join(name+recordFolderSuffix, upgrade.VisibleRecordFile)
+}
 
 // pieceBytes keeps a name below the usual limit of 255 bytes.
 const pieceBytes = 180
@@ -122,7 +126,8 @@ func (t *Target) readRecord(ctx context.Context, name string) (string, error) {
 	}
 	var others []string
 	if !t.RecordsAreFiles {
-		others = append(others, inRecordFolder(name), inRecordFolder(name)+partSuffix)
+		file, former := inRecordFolder(name)
+		others = append(others, file, former, file+partSuffix)
 	}
 	if !t.isInHadoop() { // some file servers replace a file in two steps, and a run may have died between them
 		others = append(others, name+partSuffix)
@@ -138,7 +143,9 @@ func (t *Target) readRecord(ctx context.Context, name string) (string, error) {
 // writeRecord leaves the old record or the new one if it is interrupted.
 func (t *Target) writeRecord(ctx context.Context, name, text string) error {
 	extension := path.Ext(cmp.Or(t.Single.Name, t.Extension))
-	if extension == ".parquet" && !t.RecordsAreFiles {
+	isLocalFolder := t.store == nil && !t.isInHadoop() && !t.isFileServer() && t.Single.Name == ""
+	hasOnlyStamps := strings.HasPrefix(text, "[")
+	if (extension == ".parquet" || isLocalFolder && hasOnlyStamps) && !t.RecordsAreFiles {
 		return t.writeRecordInFolder(ctx, name, text)
 	}
 	if extension == ".orc" || extension == ".parquet" || !t.mayHavePieces() {
@@ -172,7 +179,11 @@ func (t *Target) writeRecordInFolder(ctx context.Context, name, text string) err
 			return err
 		}
 	}
-	if err := t.publisher().writeWhole(ctx, inRecordFolder(name), []byte(text)); err != nil {
+	file, former := inRecordFolder(name)
+	if err := t.publisher().writeWhole(ctx, file, []byte(text)); err != nil {
+		return err
+	}
+	if err := ignoreMissing(t.fs.Remove(ctx, former)); err != nil {
 		return err
 	}
 	old, err := t.listPieces(ctx, name) // of text files that the folder had before

@@ -82,9 +82,11 @@ func TestAgainReplacesItsFilesFromANewMachine(t *testing.T) {
 		s.Says(0, "SUCCEEDED", s.command("append", 2)...)
 	}
 	s.wantRows(rowsOf(false, 1, 2))
-	for _, e := range dbrig.Must(os.ReadDir(s.target))(t) {
-		if !strings.HasPrefix(e.Name(), "part-") {
-			t.Errorf("the pattern dir/* would read %s", e.Name())
+	// For the pattern dir/*, DuckDB reads each file of the folder. Spark also reads those in a hidden folder, unless they are hidden too.
+	for _, name := range dbrig.Must(filepath.Glob(s.target + "/*"))(t) {
+		isFolder := dbrig.Must(os.Stat(name))(t).IsDir()
+		if !strings.HasPrefix(filepath.Base(name), "part-") && (!isFolder || dbrig.Must(filepath.Glob(name+"/[^.]*"))(t) != nil) {
+			t.Errorf("the pattern dir/* would read %s", name)
 		}
 	}
 }
