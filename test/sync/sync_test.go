@@ -55,7 +55,7 @@ func TestSyncLeavesNoCheckpointOfARefusedOne(t *testing.T) {
 		source := newDatabase(t).Exec(table, "INSERT INTO t VALUES (0, 0)")
 		target := newDatabase(t).Exec(table, "INSERT INTO t VALUES "+dbrig.Numbers(1200))
 		source.SyncSays(target, 1, "--take-over")
-		source.SyncSays(target, 1, "would delete 1199 of the 1200 rows", "--take-over")
+		source.SyncSays(target, 2, "would delete 1199 of the 1200 rows", "--take-over")
 		source.SyncSays(target, 0, "1 inserted, 0 updated, 1200 deleted", "--take-over", "--allow-mass-delete")
 		target.Expect("SELECT count(*) FROM _weft_checkpoint", "0")
 	})

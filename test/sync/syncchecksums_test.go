@@ -83,7 +83,7 @@ func TestChecksumsKeepTheRulesOfDeletes(t *testing.T) {
 	syncSays(source, marked, mark, 0, usesChecksums, "1 inserted, 0 updated, 0 deleted, 4500 unchanged")
 	marked.Expect("SELECT COUNT(*), COUNT(deleted_at) FROM t", "6000|1499")
 
-	syncSays(source, target, append(apply, "--where=id > 5000"), 1, "would delete 3500 of the 4500 rows")
+	syncSays(source, target, append(apply, "--where=id > 5000"), 2, "would delete 3500 of the 4500 rows")
 	target.Expect("SELECT COUNT(*) FROM t", "4500")
 }
 

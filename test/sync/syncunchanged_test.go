@@ -28,7 +28,7 @@ func checkUnchangedTables(t *testing.T, newDatabase func(*testing.T) *dbrig.Data
 	target.Exec("UPDATE t SET n = NULL WHERE id = 4")
 	requireWork("0 inserted, 1 updated, 0 deleted")
 	target.Exec("INSERT INTO blank VALUES (1, '')")
-	source.SyncSays(target, 1, "would delete 1 of the 1 rows of table blank", "--with", "indexes")
+	source.SyncSays(target, 2, "would delete 1 of the 1 rows of table blank", "--with", "indexes")
 	source.SyncSays(target, 0, "0 inserted, 0 updated, 1 deleted", "--with", "indexes", "--allow-mass-delete")
 	requireWork(dbrig.NoChanges)
 	target.Exec("DELETE FROM t WHERE id = 4")

@@ -85,8 +85,8 @@ func TestNewDayWithFewRowsIsNotPublished(t *testing.T) {
 		}
 	}
 	source.Exec("DELETE FROM t WHERE id > 5")
-	sync(1, "would delete 1195 of the 1200 rows", "2026-03-02")
-	sync(1, "would get only 5 rows", "2026-03-03")
+	sync(2, "would delete 1195 of the 1200 rows", "2026-03-02")
+	sync(2, "would get only 5 rows", "2026-03-03")
 	sync(0, "", "2026-03-03", "--allow-mass-delete")
 	target.Expect("SELECT count(*) FROM t GROUP BY dt ORDER BY dt", "1200", "1200", "5")
 }
