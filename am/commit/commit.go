@@ -76,12 +76,12 @@ type Options struct {
 	Ledger Ledger
 	// InTarget is zero unless the target keeps the position of the job.
 	InTarget TargetPosition
-	// Position is that of the run, and Folder stores the commit plan.
+	// Position is where an incremental job continues. The commit moves it. Folder stores the commit plan.
 	Position increment.PlannedPosition
 	Folder   checkpoint.Folder
 	// Journal belongs to the current generation.
 	Journal Journal
-	// Plan is that of the run.
+	// Plan says what the run has read and written.
 	Plan *job.Plan
 	// Units are all accepted units in any order. Run passes over them several times.
 	Units iter.Seq[plugins.Manifest]

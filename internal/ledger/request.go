@@ -82,9 +82,10 @@ type Facts struct {
 	Loads []Load
 	// HasArchive says that older loads have left the head. The archive has only those that a scheduler may repeat.
 	HasArchive bool
-	// IsIncomplete is that of the Head. IsClosed says that the state folder has the ledger only because the account may not keep
-	// it in the target.
-	IsIncomplete, IsClosed bool
+	// IsIncomplete says that a cleaner has removed texts of the ledger.
+	IsIncomplete bool
+	// IsClosed says that the state folder has the ledger only because the account may not keep it in the target.
+	IsClosed bool
 	// IsRolledBack says that Loads lack a committed load of the request's ID, because the target has undone it.
 	IsRolledBack bool
 	// HasLostCommit says that the target has undone the rows of the request's commit, which had stopped before its end.

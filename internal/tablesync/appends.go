@@ -107,10 +107,11 @@ func (a *Appends) Find(ctx context.Context, own checkpoint.TargetPosition, store
 	}
 	found.add(now.Appends, own)
 	if stored != nil && stored.Target == a.place && stored.HasKeyOf(own) {
-		if isRestored, err := a.isRestored(ctx, now, found.Own, stored.TargetPosition); isRestored {
+		isRestored, err := a.isRestored(ctx, now, found.Own, stored.TargetPosition)
+		if isRestored {
 			found.Lost = &stored.TargetPosition
-			return found, err
-		} else if err != nil {
+		}
+		if isRestored || err != nil {
 			return found, err
 		}
 	}
@@ -128,7 +129,8 @@ func (f *AppendsFound) add(list []checkpoint.TargetPosition, own checkpoint.Targ
 		if slices.ContainsFunc(f.Positions, p.HasKeyOf) {
 			continue
 		}
-		if f.Positions = append(f.Positions, p); p.HasKeyOf(own) {
+		f.Positions = append(f.Positions, p)
+		if p.HasKeyOf(own) {
 			f.Own = &p
 		}
 	}

@@ -65,8 +65,8 @@ func MoveLedgerTexts(ctx context.Context, files fsys.FS, dir string, texts []str
 	return nil
 }
 
-// SourceAddress says where a ledger without an index of positions has those of the runs that have read some servers. Up to
-// weft 0.9.0, each job had a list of them.
+// SourceAddress leads from the servers of a source to the text with its positions. Up to weft 0.9.0, a ledger had a list of
+// these for each job, and no index.
 type SourceAddress struct {
 	Servers   [][]string `json:"servers"`
 	ServerIDs []string   `json:"server_ids"`

@@ -48,7 +48,7 @@ type load struct {
 	last *ledger.Load
 	// isOpen says that the ledger has the entry of this master, and that the entry is unfinished.
 	isOpen bool
-	// stamp is that of the head with the newest state of the entry.
+	// stamp names the revision of the ledger in which this master has last stored its entry.
 	stamp ledger.Stamp
 	// isCommitted says that the entry needs no further change.
 	isCommitted bool

@@ -44,7 +44,7 @@ type starter struct {
 	hasNewPasswords bool
 	// isStep says that the run is a step of another command, which may work beside a follower.
 	isStep bool
-	// hasCompletedRows is that of the runhandle.Run.
+	// hasCompletedRows says that this start has first completed an unfinished run with rows.
 	hasCompletedRows bool
 	// turns keep other starts of a follower waiting; see follower.go.
 	turns []*hold.Hold

@@ -108,7 +108,8 @@ func (s *starter) findStoppedInLedger(ctx context.Context, table *job.Spec) (sto
 func (s *starter) findWayOf(ctx context.Context, t *jobledger.Target, adding jobledger.AddingRun) (way stoppedIncrement, canGoOn bool) {
 	way.run = job.WithoutTableRuns(adding.Run)
 	plan, err := s.root.Run(adding.Run).PlanWithoutSplits(ctx)
-	if way.isHere = err == nil && s.findDamageOf(ctx, way.run) == nil; !way.isHere {
+	way.isHere = err == nil && s.findDamageOf(ctx, way.run) == nil
+	if !way.isHere {
 		plan = adding.Plan
 	}
 	if plan == nil || !(increment.PlannedPosition{Spec: t.Spec, Root: s.root, Plan: plan, Ledger: t}).IsAtItsStart(ctx) {

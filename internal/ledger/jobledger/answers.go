@@ -80,8 +80,8 @@ func (t *Target) PutAnswer(ctx context.Context, choice question.Choice, by strin
 	return put()
 }
 
-// PutQuestion lets any machine answer a refusal of the run. A run without a chosen id begins a ledger for that only in the place of a lost one. It returns the
-// head, or nil if the target cannot keep the question.
+// PutQuestion lets any machine answer a refusal of the run. It returns the head, or nil if the target cannot keep the question.
+// A run without a chosen id begins a new ledger only in the place of a lost one.
 func (t *Target) PutQuestion(ctx context.Context, q question.Question, cause string, isOfAllTables bool) (h *ledger.Head, _ error) {
 	if !t.IsInTarget {
 		return nil, nil

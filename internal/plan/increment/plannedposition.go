@@ -16,7 +16,7 @@ type PlannedPosition struct {
 	Spec *job.Spec
 	Root checkpoint.Root
 	Plan *job.Plan
-	// Ledger is that of the target. It may be nil.
+	// Ledger is the open ledger of the target. Without it, only the state folder has the position.
 	Ledger *jobledger.Target
 }
 

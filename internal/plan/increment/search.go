@@ -61,7 +61,7 @@ type search struct {
 	rolledBack jobledger.LostLoads
 	// part is the partition or the folder of this run in that ledger.
 	part string
-	// otherEntries are those of other jobs and tables in the index of the ledger.
+	// otherEntries say where the ledger has the positions of other jobs and tables for this source.
 	otherEntries []indexEntry
 	// isInLedger says that the ledger of the target keeps the positions of the job.
 	isInLedger bool

@@ -116,7 +116,8 @@ func (h *History) areTargetsEmptied(ctx context.Context, p *checkpoint.LogPositi
 		err := t.spec.WithWriter(h.o.Registry, h.o.Run, h.o.Log, func(writer plugins.Writer) error {
 			target, err := targetOf(ctx, writer)
 			info := plugins.TargetInfoOf(writer)
-			if areEmptied = false; err == nil && info.FindRows != nil && target == p.Marks[t.name].Target { // the folder of a new day is always empty
+			areEmptied = false
+			if err == nil && info.FindRows != nil && target == p.Marks[t.name].Target { // the folder of a new day is always empty
 				areEmptied, err = info.IsWiped(ctx)
 			}
 			return err
