@@ -23,18 +23,23 @@ func (f *copyFlags) addCopyFlagsTo(cmd *cobra.Command) {
 	})
 }
 
+// loadJobFile refuses the flags of a copy, because the file has those settings. --table only selects among its tables.
+func (e *env) loadJobFile(cmd *cobra.Command, f *copyFlags, file string) (_ *jobload.Job, err error) {
+	cmd.Flags().Visit(func(flag *pflag.Flag) {
+		if flag.Name != "table" && f.ofJob.Lookup(flag.Name) == flag {
+			err = fmt.Errorf("--%s needs SOURCE and TARGET, because a job file says that itself", flag.Name)
+		}
+	})
+	if err != nil {
+		return nil, usage(cmd, err)
+	}
+	return e.loadJob(cmd, file, &f.job)
+}
+
 // loadJobOrCopy returns the job of a file, or that of weft copy for its locations. table may be empty.
 func (e *env) loadJobOrCopy(cmd *cobra.Command, f *copyFlags, list []string, table string) (j *jobload.Job, err error) {
 	if len(list) == 1 {
-		f.ofJob.VisitAll(func(flag *pflag.Flag) {
-			if flag.Changed {
-				err = fmt.Errorf("--%s needs SOURCE and TARGET, because a job file says that itself", flag.Name)
-			}
-		})
-		if err != nil {
-			return nil, usage(cmd, err)
-		}
-		if j, err = e.loadJob(cmd, list[0], &f.job); err != nil {
+		if j, err = e.loadJobFile(cmd, f, list[0]); err != nil {
 			return nil, err
 		}
 		return j.WithTable(table), nil
@@ -43,7 +48,8 @@ func (e *env) loadJobOrCopy(cmd *cobra.Command, f *copyFlags, list []string, tab
 	if err := f.parse(cmd, e.output); err != nil {
 		return nil, usage(cmd, err)
 	}
-	if f.setLocations(list); table != "" {
+	f.setLocations(list)
+	if table != "" {
 		f.Tables = []string{table}
 	}
 	if j, err = e.buildJobOfTarget(cmd, f); err != nil || table == "" || !j.Spec.HasTables() {

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/weft-hadoop/weft/client/internal/copyjob"
 	"github.com/weft-hadoop/weft/client/internal/jobload"
@@ -93,15 +92,7 @@ func (e *env) loadJobsOfTarget(cmd *cobra.Command, f *copyFlags, list []string) 
 		j, err := e.buildJobOfTarget(cmd, f)
 		return []*jobload.Job{j}, err
 	}
-	cmd.Flags().Visit(func(flag *pflag.Flag) {
-		if flag.Name != "table" && f.ofJob.Lookup(flag.Name) != nil {
-			err = fmt.Errorf("--%s needs SOURCE and TARGET, because a job file says that itself", flag.Name)
-		}
-	})
-	if err != nil {
-		return nil, usage(cmd, err)
-	}
-	j, err := e.loadJob(cmd, list[0], &f.job)
+	j, err := e.loadJobFile(cmd, f, list[0])
 	if err != nil || f.Tables == nil {
 		return []*jobload.Job{j}, err
 	}
