@@ -217,7 +217,7 @@ func (s *search) refuseUnknown(ctx context.Context, unknown []checkpoint.TargetP
 	hint := remedy.Hint("use the state folder of that run if you have it. Otherwise, if the target has the rows of this job up to %s, %s continues after them. "+
 		"If it has none of them, %s reads them all", at, s.setCommand(at), s.resetCommand())
 	if furthest.IsUnfinished {
-		hint = remedy.Hint("that run has not ended, so the target may have all, some or none of its rows. "+
+		hint = remedy.Hint("that run has not ended its commit, so the target may have all, some or none of its rows. "+
 			"Make the target complete up to a VALUE of %s, without later rows; %s continues there", s.Stream.Source.Column, s.setCommand("VALUE"))
 	}
 	refusal := s.object(hint, "run %s has added rows to %s that this run would write again: %w", job.WithoutTableRuns(furthest.Run), fullName(s.Stream.Target), ErrUnknownRun)
